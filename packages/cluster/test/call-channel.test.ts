@@ -6,6 +6,7 @@ import { WebSocketServer } from 'ws';
 import { CallChannel, type ServedChannel, serveCalls } from '../src/channel/call-channel.js';
 import { Channel, type Upgrade } from '../src/channel/channel.js';
 import { PLAIN_DIAL } from '../src/net/dial.js';
+import { deferred } from '../src/runtime/deferred.js';
 
 const SECRET = Buffer.from('a secret of the tests');
 const CALL = { clusterId: '1', request: 'ping', timeoutMs: 20_000 };
@@ -25,7 +26,7 @@ function member(answer: (channel: ServedChannel<string>) => Promise<unknown>): P
 
 function call(url: string, secret = SECRET): Promise<unknown> {
   const channel = new CallChannel(url, secret, PLAIN_DIAL);
-  return channel.call(CALL, undefined).finally(() => channel.retire());
+  return channel.call(CALL, undefined).finally(() => channel.retire(0));
 }
 
 it('a result keeps the types that JSON would lose', async () => {
@@ -58,4 +59,17 @@ it('the outcome is unknown if the connection ends after the call was sent', asyn
 
 it('the outcome is unknown if the result cannot be sent', async () => {
   await expect(call(await member(async () => () => 1))).rejects.toMatchObject({ code: 'failed', outcome: 'unknown' });
+});
+
+it('a retired connection ends a call that is never answered', async () => {
+  const arrived = deferred<void>();
+  const url = await member(() => new Promise(() => arrived.resolve()));
+  const channel = new CallChannel(url, SECRET, PLAIN_DIAL);
+  const ended = expect(channel.call(CALL, undefined)).rejects.toMatchObject({
+    code: 'unavailable',
+    outcome: 'unknown',
+  });
+  await arrived.promise;
+  await channel.retire(10);
+  await ended;
 });

@@ -68,7 +68,7 @@ export class CallChannel<Request> {
       timeoutMs + GRACE_MS,
     );
     this.#pending.delete(id);
-    if (this.#isRetired) this.retire();
+    this.#closeIfDone();
     if (answer === undefined)
       throw new ClusterError('timeout', `${this.url} has not answered in time`, { outcome: 'unknown' });
     if (answer === null) throw await this.#lost('unknown');
@@ -77,10 +77,16 @@ export class CallChannel<Request> {
     return deserialize(result);
   }
 
-  /** Closes the connection when no call waits for its answer any more. */
-  retire(): void {
+  /** Closes the connection when no call waits for its answer any more, and at the latest after `graceMs`. */
+  async retire(graceMs: number): Promise<void> {
     this.#isRetired = true;
-    if (this.#pending.size === 0) this.#channel.close('the connection is no longer needed');
+    this.#closeIfDone();
+    await withTimeout(this.#channel.closed, graceMs);
+    this.#channel.close('it has not answered, and the leader has changed or this replica stops');
+  }
+
+  #closeIfDone(): void {
+    if (this.#isRetired && this.#pending.size === 0) this.#channel.close('the connection is no longer needed');
   }
 
   async #lost(outcome: ClusterError['outcome']): Promise<ClusterError> {

@@ -34,7 +34,8 @@ export function toClusterError(cause: unknown): ClusterError {
   }: Error & Omit<RaftNodeError, 'name' | 'code'> & { code: string } = Object(cause);
   if (name === 'RaftNodeError')
     return new ClusterError(BY_RAFT_CODE[code as RaftNodeErrorCode] ?? 'unavailable', message, { cause, outcome });
+  if (code === 'locked') return new ClusterError('in-use', 'another replica is running on this directory', { cause });
   if (name === 'WalError' || name === 'StoreError' || cause instanceof MemberRejectedError)
-    return new ClusterError(code === 'locked' ? 'in-use' : 'unusable-directory', message, { cause });
+    return new ClusterError('unusable-directory', message, { cause });
   return new ClusterError('failed', message, { cause, outcome: 'unknown' });
 }

@@ -28,6 +28,8 @@ export class Calls<State extends ReplicaState> {
   readonly #config: ReplicaConfig;
   readonly #defaultTimeoutMs: number;
   #channel: CallChannel<ReplicaRequest> | null = null;
+  /** Resolves when all former channels are closed. */
+  #disconnected = Promise.resolve();
 
   constructor(deps: CallsDeps<State>, config: ReplicaConfig) {
     this.#deps = deps;
@@ -83,9 +85,12 @@ export class Calls<State extends ReplicaState> {
     return runCall({ timeoutMs, signal: options?.signal, isIdempotent, attempt, endError: this.#deps.endError });
   }
 
-  /** Calls that were sent may still be answered. */
-  close(): void {
-    this.#channel?.retire();
+  /** For a change of leader, and for the end. Calls that were sent get an election timeout to be answered. */
+  disconnect(): Promise<void> {
+    const retired = this.#channel?.retire(this.#config.electionTimeoutMs);
+    this.#channel = null;
+    this.#disconnected = this.#disconnected.then(() => retired);
+    return this.#disconnected;
   }
 
   #toLeader(request: ReplicaRequest, entry: Uint8Array | undefined, timeoutMs: number): Promise<unknown> {
@@ -101,7 +106,7 @@ export class Calls<State extends ReplicaState> {
     const url = cluster?.members.find(({ id }) => id === cluster.leaderId)?.peerUrls[0];
     if (cluster === null || url === undefined) throw this.#unavailable();
     if (this.#channel?.url !== url || this.#channel.isClosed) {
-      this.#channel?.retire();
+      void this.disconnect();
       this.#channel = new CallChannel(url, this.#config.secret, this.#config.dial);
     }
     return this.#channel.call({ clusterId: cluster.clusterId, request, timeoutMs }, entry);

@@ -1,5 +1,6 @@
 /** The bootstrap decision for a replica, which finds the other machines by `peers`. */
 
+import { createHash } from 'node:crypto';
 import { decideByList, decideRole, remainStandby } from '../bootstrap/decide.js';
 import {
   ASK,
@@ -8,6 +9,7 @@ import {
   type DiskState,
   type ProbeResult,
   type StartRefusal,
+  waitFor,
 } from '../bootstrap/decision.js';
 import { joinOrStandBy } from '../bootstrap/existing-cluster.js';
 import { probeMachines } from '../bootstrap/probe.js';
@@ -40,9 +42,22 @@ export function newDecider(
       const refusal = refuseWrongSecret(answers);
       if (refusal !== null) return refusal;
       if (isUnused && options.initialUrls.includes(url))
-        return decideByList(standby?.registration ?? '', answers, options);
+        return ifListsAgree(decideByList(standby?.registration ?? '', answers, options), answers, options);
       return standby === null ? joinOrStandBy(answers.reports, options) : remainStandby(answers);
     });
+  };
+}
+
+/** Machines with different lists would each count a shared one, and bootstrap two clusters. So they compare digests. */
+function ifListsAgree(decision: Decision, { machines }: ProbeResult, { initialUrls }: BootstrapOptions): Decision {
+  if (decision.kind !== 'wait' && !(decision.kind === 'bootstrap' && decision.isFounding)) return decision;
+  const view = createHash('sha256').update(initialUrls.join()).digest('hex').slice(0, 16);
+  const differing = machines.filter((one) => one.kind === 'none' && initialUrls.includes(one.url) && one.view !== view);
+  if (differing.length === 0) return decision.kind === 'wait' ? { ...decision, view } : decision;
+  const urls = differing.map(({ url }) => url).join(', ');
+  return {
+    ...waitFor(`a cluster is bootstrapped only when these have the same peers and activeSize as this machine: ${urls}`),
+    view,
   };
 }
 

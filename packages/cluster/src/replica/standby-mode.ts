@@ -19,6 +19,7 @@ export interface ReplicaStandby extends Mode {
 export async function openReplicaStandby(
   machine: ReplicaMachine<ReplicaState>,
   cluster: ClusterReport | null,
+  onLeaderChange: () => void,
 ): Promise<ReplicaStandby> {
   const { url, peers, name, zone, secret, dial } = machine.config;
   const description = {
@@ -29,7 +30,11 @@ export async function openReplicaStandby(
     standbyOnly: false,
     join: machine.options.namedUrls,
   };
-  const { loop, run } = await openStandby(machine, { description, connect: connectAsStandby(secret, dial) }, cluster);
+  const { loop, run } = await openStandby(
+    machine,
+    { description, onLeaderChange, connect: connectAsStandby(secret, dial) },
+    cluster,
+  );
   machine.endpoint.standBy(() => standbyMemory(loop.cluster));
   const waitsFor = (): string => {
     const reason = loop.waitsFor ?? 'this standby is not registered with a leader';

@@ -62,9 +62,13 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
         this.#bootstrapWaitsFor = reason;
       },
     };
+    const onLeaderChange = (): void => void this.#calls.disconnect();
     this.#loop = new ModeLoop<ReplicaMember<State>, ReplicaStandby>(machine, {
       openMember: (context) => openReplicaMember(machine, context),
-      openStandby: (cluster) => openReplicaStandby(machine, cluster),
+      openStandby: (cluster) => openReplicaStandby(machine, cluster, onLeaderChange),
+      onBegin: (mode) => {
+        if (mode.kind === 'peer') mode.member.node.on('leader-change', onLeaderChange);
+      },
       openBootstrap: () => waitToBootstrap(machine, bootstrap),
     });
     this.#calls = new Calls(
@@ -136,6 +140,7 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
     this.#endError ??= new ClusterError('stopped', 'this replica is stopping');
     this.#loop.stop();
     await this.#loop.ended;
+    await this.#calls.disconnect();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -163,7 +168,7 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
   }
 
   #close(): void {
-    this.#calls.close();
+    void this.#calls.disconnect();
     this.#machine.surveys.stop();
     this.#machine.endpoint.close();
   }

@@ -40,14 +40,26 @@ it('a port or a directory that is in use is refused', async () => {
 it('no cluster is bootstrapped until every peer has answered, in whatever order they are listed', async () => {
   const [a, b, c, d] = await machines(4);
   await Promise.all([a.start(), b.start(), c.start({ peers: c.options.peers.toReversed() })]);
+  await expect.poll(() => a.replica.status().waitsFor, PATIENCE).toContain(d.url);
   await expect(a.replica.propose(Buffer.from('early'), { timeoutMs: 2000 })).rejects.toMatchObject({
     code: 'unavailable',
     outcome: 'not-applied',
-    message: expect.stringContaining(d.url),
   });
   await startAll([d], { peers: d.options.peers.toReversed() });
   await c.becomes('voter');
   expect(await d.add('one')).toBe(1);
+});
+
+it('machines whose lists have different initial members wait until that is corrected', async () => {
+  const [a, b, c, d] = await machines(4);
+  const shorter = { peers: [b.url, c.url, d.url] };
+  await Promise.all([a.start(), b.start(shorter), c.start(), d.start(shorter)]);
+  for (const { log } of [a, b])
+    await expect.poll(() => log.join(), PATIENCE).toContain('the same peers and activeSize');
+  expect([a, b, c, d].map(({ replica }) => replica.status().role)).toEqual([null, null, null, null]);
+  await b.replica.stop();
+  await startAll([b]);
+  await d.becomes('standby');
 });
 
 it('a wrong secret keeps out a new machine, a standby and a member, and each says so', async () => {
