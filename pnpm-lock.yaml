@@ -462,10 +462,6 @@ importers:
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../wal-level
-    devDependencies:
-      '@understudy/testbed':
-        specifier: workspace:*
-        version: link:../../tools/testbed
 
   packages/embedded:
     dependencies:
