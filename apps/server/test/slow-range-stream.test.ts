@@ -14,7 +14,7 @@ function openStream(mvcc: Mvcc, sink: object): TypedStreamHandler<RangeRequest> 
     state: { mvcc },
     memory: roomOf(mvcc),
     header: () => undefined,
-    config: { maxRequestBytes: 20_000 },
+    config: { maxRequestBytes: 20_000, initialRootPassword: null },
     metrics: { counts: { ranges: 0 } },
   };
   type Opener = (sink: object, call: object) => TypedStreamHandler<RangeRequest>;

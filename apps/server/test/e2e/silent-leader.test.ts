@@ -20,7 +20,7 @@ it('a standby leaves a leader that stands still without asking it, and ends the 
   const closed = new Promise((resolve) => socket.once('close', resolve));
   expect((await put()).status).toBe(200);
   leader.process.signal('SIGSTOP');
-  expect(await put()).toMatchObject({ status: 503, body: { text: expect.stringContaining('does not answer') } });
+  expect(await put()).toMatchObject({ status: 503, body: { message: expect.stringContaining('does not answer') } });
   await closed;
   expect((await put()).status).toBe(200);
   leader.process.signal('SIGCONT');

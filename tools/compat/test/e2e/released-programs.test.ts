@@ -14,6 +14,9 @@ const KNOWN_ERROR = /protocol\/test\/arbitrary-messages\.ts.*TS2366/;
 /** They compare texts that version 2 has reworded, and tables that it has extended. */
 const REWORDED = /^packages\/membership.*prints what it says$|: the README (lists|tells) every /;
 
+/** It looks for each of today's options in the manual of its own release. Version 5 has added two. */
+const NEWER_OPTION = /^packages\/raft-core\/.* lists every option and its default$/;
+
 describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', (release) => {
   let programs: ReleasedPrograms;
 
@@ -32,7 +35,9 @@ describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', 
       programs,
       programs.tests.filter((path) => /^packages\/(?!client).*readme/.test(path)),
     );
-    expect(release.version === 1 ? failures.filter((line) => !REWORDED.test(line)) : failures).toEqual([]);
+    const isKnown = (line: string): boolean =>
+      (release.version === 1 && REWORDED.test(line)) || (release.version < 5 && NEWER_OPTION.test(line));
+    expect(failures.filter((line) => !isKnown(line))).toEqual([]);
     expect(passed).toBeGreaterThanOrEqual(9);
   });
 
