@@ -15,8 +15,8 @@ import { IDENTITY_KEY, STATE_KEY } from './records/keys.js';
 type LogDirectory = Pick<WalLevelDeps, 'directory' | 'disk'>;
 
 /**
- * Whether the directory has a log, intact or damaged. If not, `WalLevel.open` requires an `identity`. Counts no boot.
- * Rejects with WalError: `locked`, `newer-format`, `full`, `io`.
+ * Whether the directory has a log, intact or damaged. If not, `WalLevel.open` requires an `identity`. Does not increase
+ * `bootCount`. Rejects with WalError: `locked`, `newer-format`, `full`, `io`.
  */
 export async function logExists({ directory, disk = systemDisk }: LogDirectory): Promise<boolean> {
   try {
@@ -31,8 +31,8 @@ export async function logExists({ directory, disk = systemDisk }: LogDirectory):
 }
 
 /**
- * Whose log this is, without opening or locking it. Null if the identity file is missing or damaged. Rejects with WalError
- * if the directory cannot be read, or has a newer format.
+ * Reads the member and cluster that a log belongs to, without opening or locking the log. Null if the identity file is
+ * missing or damaged. Rejects with WalError if the directory cannot be read, or has a newer format.
  */
 export async function readLogIdentity({
   directory,

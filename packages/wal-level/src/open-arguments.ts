@@ -9,11 +9,13 @@ import type { AppliedEntry } from './records/log-state.js';
 
 /** The directory of a log, and callbacks. */
 export interface WalLevelDeps {
-  /** Made, with its parents, if it does not exist. Nothing else may be stored in it. */
+  /** The directory of the log; created with its parents if it does not exist. Nothing else may be stored in it. */
   readonly directory: string;
   /** The disk that the directory is on; by default the system's. */
   readonly disk?: Disk;
-  /** Has the records instead of the directory; it must be open, and is closed with the log. */
+  /**
+   * A store for the records, which are otherwise kept in the directory. It must be open, and is closed with the log.
+   */
   readonly store?: Store;
   /** Replaces the system's clock. */
   readonly scheduler?: Scheduler;
@@ -32,26 +34,27 @@ export interface WalDatabaseDeps extends Omit<WalLevelDeps, 'directory' | 'store
    */
   readonly db: LevelDatabase;
   /**
-   * For the high-water record and the second copy of the identity. Without it they are in `db` too, and it goes unnoticed
-   * if the database loses its last writes. Give it at every opening of a log, or at none.
+   * A directory for the high-water record (the last acknowledged write) and the second copy of the identity. Without it
+   * they are stored in `db`, and a loss of the database's last writes goes undetected. For a given log, pass it always
+   * or never.
    */
   readonly directory?: string;
 }
 
 /** Options of `WalLevel.open`. */
 export interface WalLevelOptions extends LogOptions {
-  /** The owner of the log: required for a new directory, compared for an existing one. */
+  /** The member and cluster that the log belongs to. Required for a new directory; an existing one must match. */
   readonly identity?: MemberIdentity;
   /**
    * The engine of a new directory; an existing one keeps its own. `segments` take less processor time and write fewer
    * bytes. Default `level`; with `convert`, `segments`.
    */
   readonly engine?: WalEngine;
-  /** Moves an existing log to `engine`, if the disk has room for a copy. Default false. */
+  /** Converts an existing log to `engine`, if the disk has space for a copy. Default false. */
   readonly convert?: boolean;
   /**
    * Index and term of the last entry in the durable state of the state machine. Damage up to it is treated as a
-   * compaction. The log is read twice with it, so give it after an opening has failed with `damaged`.
+   * compaction. With this option the log is read twice, so pass it only after `open` has failed with `damaged`.
    */
   readonly applied?: AppliedEntry | undefined;
   /** Options of the LevelDB in the directory. By default it has no compression, and 1 MiB of cache. */

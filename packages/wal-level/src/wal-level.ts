@@ -29,9 +29,9 @@ export class WalLevel extends StoreLog {
    * The state in which the log was found. After `torn-tail-dropped`, a batch that was never acknowledged was deleted.
    */
   readonly verdict: LoadedLog['verdict'];
-  /** The lost copy of the identity that was written again, if any. */
+  /** Which of the two copies of the identity was lost, and restored by `open`; null if neither. */
   readonly restoredIdentity: LoadedLog['restoredIdentity'];
-  /** What has the records. It differs from the option if the directory was made with the other engine. */
+  /** The engine that stores the records. It differs from the option if the directory was made with the other engine. */
   readonly engine: WalEngine;
   readonly #name: string;
   readonly #witnesses: Witnesses;
@@ -50,15 +50,18 @@ export class WalLevel extends StoreLog {
     this.#format = witnesses.raisedTo || (engine === 'level' ? 1 : 2);
   }
 
-  /** That of the oldest release that opens the directory: 1 with the engine `level`, else 2; more after `raiseFormat`. */
+  /**
+   * The on-disk format version, which decides which releases can open the directory: 1 with the engine `level`, 2 with
+   * `segments`, and higher after `raiseFormat`.
+   */
   get format(): number {
     return this.#format;
   }
 
   /**
-   * Opens the log, or makes it if there is none, and counts a boot. Rejects with WalError: `locked`, `damaged`,
+   * Opens or creates the log, and increments `bootCount`. Rejects with WalError: `locked`, `damaged`,
    * `identity-required`, `identity-mismatch`, `identity-conflict`, `identity-lost`, `newer-format`, `full`, `io`,
-   * `invalid-argument`; `closed` if `db` is. A damaged log is left unchanged.
+   * `invalid-argument`; `closed` if `db` is closed. A damaged log is left unchanged.
    */
   static async open(deps: WalLevelDeps | WalDatabaseDeps, options: WalLevelOptions = {}): Promise<WalLevel> {
     const { applied, recover = false } = options;
@@ -119,9 +122,9 @@ export class WalLevel extends StoreLog {
   }
 
   /**
-   * Raises the format of the directory to 3, 4 or 5: from now on, earlier releases stop at it without changing anything. Call
-   * it once the log or its state machine has something that they do not know. Rejects with WalError `invalid-argument`,
-   * `closed`, `full`, `io`.
+   * Raises the format of the directory to 3, 4 or 5: from now on, earlier releases refuse to open it, and leave it
+   * unchanged. Call it once the log or its state machine contains data that they cannot read. Rejects with WalError
+   * `invalid-argument`, `closed`, `full`, `io`.
    */
   async raiseFormat(to = FIRST_RAISED_FORMAT): Promise<void> {
     if (!Number.isInteger(to) || to < FIRST_RAISED_FORMAT || to > NEWEST_FORMAT) {
@@ -149,7 +152,7 @@ export class WalLevel extends StoreLog {
     }
   }
 
-  /** The lock is kept until the format is raised, if that is under way. A `db` stays open. */
+  /** Waits for a running `raiseFormat`, writes everything that is queued, and closes the log. A `db` stays open. */
   override close(done: Done): void {
     this.#closing = true;
     const close = (): void => super.close(done);

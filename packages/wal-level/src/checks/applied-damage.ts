@@ -1,6 +1,6 @@
 /**
- * What the state machine's durable position changes about a damaged log. Entries up to it are not needed, so their damage
- * is a compaction. Entries after it are kept only if they are proven. Pure.
+ * Decides what to keep of a damaged log, given the last entry that the state machine has durably applied. Entries up to
+ * it are not needed, so their damage is a compaction. Entries after it are kept only if they are proven. Pure.
  */
 import { chainAfterSnapshot, sameChain } from '../records/chain.js';
 import { isExact } from '../records/high-water.js';

@@ -19,7 +19,7 @@ export interface AppliedScan extends LogScan {
 
 type ScanDone = (error: unknown, scan: AppliedScan | null) => void;
 
-/** Without `applied`, this is `scanLog`. */
+/** Scans the log, treating damage up to `applied` as compacted. Without `applied`, this is `scanLog`. */
 export function scanApplied(
   deps: ScanDeps & { readonly store: LogStore },
   applied: AppliedEntry | undefined,

@@ -170,7 +170,7 @@ export function readRecord<T>(
   return bytes === undefined ? null : decode(bytes);
 }
 
-/** Null if the record is missing or damaged. */
+/** Reads an entry; null if its record is missing or damaged. */
 export function readIntactEntry(store: LogStore, index: number): EntryRead | null {
   try {
     const read = readRecord(store, entryKey(index), (bytes) => readEntry(index, bytes));

@@ -3,7 +3,7 @@ import type { Done } from '@understudy/store';
 import type { HighWaterSlot } from '../records/high-water.js';
 
 export interface HighWaterDevice {
-  /** The content at the opening; null if there was none. */
+  /** The content of both slots when the device was opened; null if neither existed. */
   readonly initial: Uint8Array | null;
   /**
    * Overwrites the beginning of a slot. Once `done` is called, the bytes survive a crash of the process, and with

@@ -1,18 +1,18 @@
 /**
- * The two parts of a stored log. An engine has the records. The witnesses are kept apart from them, so that they show
- * what the engine has lost: the high-water record, and the second copy of the identity.
+ * The two parts of a stored log. An engine stores the records. The witnesses (the high-water record and the second copy
+ * of the identity) are stored separately, so that they reveal what the engine has lost.
  */
 import type { Damage } from '../records/damage.js';
 import type { DirectoryIdentity, IdentityCopy } from '../records/identity.js';
 import type { HighWaterDevice } from './high-water-device.js';
 import type { LogStore } from './log-store.js';
 
-/** What stores the records of a log: LevelDB, or files of the log's own, which are faster. */
+/** The storage engine of a log: LevelDB, or append-only segment files, which are faster. */
 export type WalEngine = 'level' | 'segments';
 
 export interface EngineStore {
   readonly engine: WalEngine;
-  /** Closing it releases the lock. */
+  /** Closing the store releases the lock. */
   readonly store: LogStore;
 }
 
@@ -21,13 +21,16 @@ export interface Records extends EngineStore {
   readonly damage: Damage | null;
   /** Describes a fault of the files, if there is one. It explains a loss, if one is found. */
   describeFault(): string | null;
-  /** Called once the log is loaded; it may be moved now. The result has the log from now on. */
+  /**
+   * Called once the log is loaded. Converts it to another engine if requested, and returns the store to use from now
+   * on.
+   */
   settle(firstIndex: number): Promise<EngineStore>;
 }
 
 export interface Witnesses {
   readonly identity: IdentityCopy;
-  /** The format to which the log was raised, or 0. Releases of earlier formats stop at it. */
+  /** The format to which the log was raised, or 0. Releases that know only earlier formats refuse the log. */
   readonly raisedTo: number;
   /** Called under the lock. Only for a new log (`create`) is a missing record made. */
   openHighWater(options: { readonly lagMs: number; readonly create: boolean }): Promise<HighWaterDevice>;

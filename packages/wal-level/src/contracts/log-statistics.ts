@@ -1,9 +1,9 @@
 /** Counters and sizes of the log, for metrics. */
 
-/** Counts since the opening, and sizes as of now. */
+/** Counters since the log was opened, and current sizes. */
 export interface LogStatistics {
   readonly batches: number;
-  /** Number of calls; writes / batches shows how well commits are grouped. */
+  /** Acknowledged write calls; writes / batches shows how well commits are grouped. */
   readonly writes: number;
   readonly entries: number;
   /** Bytes of all written records. */

@@ -1,6 +1,6 @@
 /**
- * What the log needs of the store that has its records. Every `Store` has it, and `SegmentStore`, which keeps the
- * records in files of the log's own. The log writes one batch at a time, and clears and reads ranges of entries only.
+ * The part of a store that the log needs. Every `Store` has it, and `SegmentStore`, which keeps the records in files of
+ * the log's own. The log writes one batch at a time, and clears and reads ranges of entries only.
  */
 import type { Store, StoreRange, StoreRecord } from '@understudy/store';
 

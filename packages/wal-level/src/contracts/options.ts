@@ -35,13 +35,13 @@ export interface LogOptions {
   /** Sync the high-water record with each batch. This doubles the syncs of a write. Default false. */
   readonly paranoid?: boolean;
   /**
-   * Open a damaged log, truncated to the part that passed every check, and `recovering`. Only for a member that has
-   * peers to refetch the rest from. Default false: a damaged log is refused and left unchanged.
+   * Open a damaged log: truncate it to the part that passed every check, and mark it as `recovering`. Only for a member
+   * that has peers to refetch the rest from. Default false: a damaged log is refused and left unchanged.
    */
   readonly recover?: boolean;
   /**
-   * Move the log to this cluster by force. It stops recovering, entries that it may have lost are given up, and members
-   * of its former cluster refuse it. 1 to 2^53 - 1. Default null: the log stays in its cluster.
+   * Force the log into the cluster with this id. The log stops recovering, entries that it may have lost are given up,
+   * and members of its former cluster refuse it. 1 to 2^53 - 1. Default null: the log stays in its cluster.
    */
   readonly newClusterId?: number | null;
 }

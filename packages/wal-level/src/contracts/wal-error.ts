@@ -13,7 +13,7 @@ export type WalErrorCode =
   | 'damaged'
   /** A write failed. The content of the disk is unknown, so the process must stop; the next start reads it. */
   | 'failed'
-  /** The disk is full: like `failed`, or at the opening. */
+  /** The disk is full. After a write, the process must stop, as for `failed`. Opening a log can also fail this way. */
   | 'full'
   /** The directory or a file in it cannot be read or written. */
   | 'io'
@@ -24,7 +24,7 @@ export type WalErrorCode =
 /** Every failure that this package reports; `code` is its kind. */
 export class WalError extends Error {
   override readonly name = 'WalError';
-  /** Set with code `damaged`. */
+  /** What is damaged; null unless `code` is `damaged`. */
   readonly damage: Damage | null;
 
   constructor(

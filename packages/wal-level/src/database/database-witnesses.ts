@@ -1,6 +1,6 @@
 /**
- * The witnesses of a log that has no directory: three more records in its database. They show a loss in the middle of the
- * log, but not one that takes them along, such as an older copy of the database.
+ * The witnesses of a log that has no directory: three more records in its database. They show a loss in the middle of
+ * the log, but not one that affects them too, such as an older copy of the database.
  */
 
 import { promisify } from 'node:util';
@@ -34,7 +34,9 @@ export function databaseWitnesses(store: LogStore): Witnesses {
   };
 }
 
-/** It syncs nothing in the background: a record that lags could only show a loss that would take it along. */
+/**
+ * A high-water record inside the database. It needs no background sync: a loss of the last writes would affect it too.
+ */
 function highWaterIn(store: LogStore, initial: Uint8Array | null): HighWaterDevice {
   return {
     initial,

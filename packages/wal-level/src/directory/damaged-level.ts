@@ -13,7 +13,7 @@ import { readEntry } from '../records/record.js';
 import { decodeInstall, decodeSnapshot } from '../records/snapshot-record.js';
 import { REBUILT_STORE_DIRECTORY, STORE_DIRECTORY } from './layout.js';
 
-/** The reader of damaged stores includes such files. */
+/** The suffix of preserved LevelDB log files, which `readDamagedStore` also reads. */
 const KEPT = '.kept.log';
 
 const NAMED_RECORDS = [
@@ -31,7 +31,7 @@ export async function keepLevelLogs(disk: Disk, path: string): Promise<void> {
   }
 }
 
-/** Precondition: the log is loaded. */
+/** Deletes the files that `keepLevelLogs` preserved. The log must be loaded. */
 export async function dropKeptLogs(disk: Disk, path: string): Promise<void> {
   if (disk.readDamagedStore === undefined) return;
   for (const name of await disk.list(path)) if (name.endsWith(KEPT)) await disk.remove(join(path, name));

@@ -8,7 +8,10 @@ import { raiseIdentityFile, readIdentityFile, writeIdentityFile } from './identi
 import { HIGH_WATER_FILES, OPENED_BY_NOTE } from './layout.js';
 import { writeOpenedBy } from './opened-by.js';
 
-/** Changes nothing, so it comes before the records are opened. Rejects with WalError `newer-format`. */
+/**
+ * Reads the witnesses without changing anything, so it can run before the records are opened. Rejects with WalError
+ * `newer-format`.
+ */
 export async function directoryWitnesses(
   deps: { readonly disk: Disk; readonly scheduler: Scheduler },
   directory: string,

@@ -41,7 +41,10 @@ export function writeIdentityFile(
   return disk.write(fileOf(join(directory, IDENTITY_FILE), raisedTo), encodeIdentity(identity), { sync: true });
 }
 
-/** A crash between the last two steps loses this copy, which the next start restores from the other. */
+/**
+ * Upgrades the directory's format. A crash between the last two steps loses this copy, which the next start restores
+ * from the other.
+ */
 export async function raiseIdentityFile(
   disk: Disk,
   directory: string,

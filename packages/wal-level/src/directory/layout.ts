@@ -6,7 +6,7 @@ export const SEGMENTS_DIRECTORY = 'segments';
 export const UNUSED_SEGMENTS_DIRECTORY = 'segments.new';
 /** A LevelDB: the lock of the directory, and the records with the engine `level`. */
 export const STORE_DIRECTORY = 'log';
-/** The common part of the two names; each adds its slot. */
+/** The file name prefix of the two high-water slots. */
 export const HIGH_WATER_FILES = 'high-water';
 export const IDENTITY_FILE = 'identity';
 export const OPENED_BY_NOTE = 'opened-by';

@@ -27,7 +27,7 @@ export interface MoveOptions {
   readonly newMark: string;
 }
 
-/** The segments; null if the disk has no room for a copy. */
+/** Converts the log to segments and returns them; null if the disk has no space for a copy. */
 export async function moveToSegments(deps: MoveDeps, options: MoveOptions): Promise<LogStore | null> {
   const { disk, level } = deps;
   const { directory, firstIndex, newMark } = options;
@@ -47,7 +47,7 @@ export async function moveToSegments(deps: MoveDeps, options: MoveOptions): Prom
   return openSegments(deps, { folder, newMark });
 }
 
-/** Closes and deletes the segments; or returns false if the disk has no room for a copy. */
+/** Converts the log to LevelDB, then closes and deletes the segments. False if the disk has no space for a copy. */
 export async function moveToLevel(deps: MoveDeps, segments: LogStore, options: MoveOptions): Promise<boolean> {
   const { disk, level } = deps;
   const { directory, firstIndex } = options;
@@ -60,7 +60,10 @@ export async function moveToLevel(deps: MoveDeps, segments: LogStore, options: M
   return true;
 }
 
-/** The LevelDB must have the log. The directory is renamed before it is deleted, so that no part of it passes for the log. */
+/**
+ * Deletes the segments; the log must be in the LevelDB. The directory is renamed before it is deleted, so that no part
+ * of it passes for the log.
+ */
 export async function removeSegments(disk: Disk, directory: string): Promise<void> {
   const unused = join(directory, UNUSED_SEGMENTS_DIRECTORY);
   await disk.remove(unused);

@@ -46,19 +46,22 @@ import { hasLog, segmentsInstead } from './which-engine.js';
 
 /** The result of `inspectLog`. */
 export interface LogReport {
-  /** `new`: there is no log. A `torn-tail-dropped` is as healthy as a clean one. */
+  /**
+   * The health of the log. `new`: there is no log. `torn-tail-dropped`: healthy, but an interrupted write that was
+   * never acknowledged is dropped.
+   */
   readonly verdict: 'new' | 'clean' | 'torn-tail-dropped' | 'damaged';
-  /** Set with `damaged`. */
+  /** What is damaged; null unless the verdict is `damaged`. */
   readonly damage: Damage | null;
-  /** Null if no copy of it can be read. */
+  /** The member and cluster that the log belongs to; null if they cannot be determined. */
   readonly identity: DirectoryIdentity | null;
-  /** Why it is not known which member the log is of, as a text; null if it is known. */
+  /** Why `identity` cannot be determined; null if it is known, or the directory is new. */
   readonly identityFault: string | null;
   /** The intact part of the log; lastIndex = firstIndex - 1 if no entry is intact. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly hardState: HardState;
-  /** What was acknowledged last; null if neither slot can be read. */
+  /** The last acknowledged write, according to the high-water record; null if that record cannot be read. */
   readonly acknowledged: Pick<HighWater, 'counter' | 'lastIndex' | 'term' | 'vote'> | null;
   /** Set if the log is recovering, or would be once a member opens it with `recover`. */
   readonly recovery: StoredRecovery | null;
@@ -66,7 +69,7 @@ export interface LogReport {
   readonly pendingInstall: InstallIntent | null;
 }
 
-/** An entry in the form that `inspectLog` passes on. */
+/** An entry as `inspectLog` passes it to `onEntry`. */
 export interface LoggedEntry {
   readonly index: number;
   readonly term: number;
@@ -83,8 +86,9 @@ export interface InspectLogOptions {
 }
 
 /**
- * Checks the log of a directory as a start would, and changes nothing in it. For a log in LevelDB, it needs room in the
- * system's temporary directory for a copy. Rejects with WalError: `locked` if a process has it open, `newer-format`, `io`.
+ * Checks the log of a directory as a start would, and changes nothing in it. For a log in LevelDB, it needs space in
+ * the system's temporary directory for a copy. Rejects with WalError: `locked` if a process has it open,
+ * `newer-format`, `io`.
  */
 export async function inspectLog(directory: string, options: InspectLogOptions = {}): Promise<LogReport> {
   try {
@@ -205,7 +209,7 @@ function stateOf(scan: LogScan | null, highWater: HighWaterRead, damage: Damage 
   return verdict?.kind === 'clean' || verdict?.kind === 'torn-tail-dropped' ? verdict.state : NEW_LOG_STATE;
 }
 
-/** The same decision as at a start. */
+/** The damage of a log that is empty although it was opened before. `loadLog` reports the same. */
 function lostWhole({ bootCount }: DirectoryIdentity): Damage {
   const detail = `the log is empty after start ${bootCount} of this directory`;
   return { what: 'missing', where: 'state', index: 1, detail };

@@ -34,7 +34,7 @@ export interface OpenRecordsDeps {
 
 export interface OpenRecordsOptions {
   readonly directory: string;
-  /** The engine of a new log; with `convert`, of any. */
+  /** The engine of a new log; with `convert`, also of an existing one. */
   readonly engine: WalEngine;
   readonly convert: boolean;
   /** If neither engine has a log, one is about to be made. An opening that will be refused must not choose the engine. */

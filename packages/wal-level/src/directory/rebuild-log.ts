@@ -20,7 +20,7 @@ interface RebuildOptions {
   readonly scratch?: string;
 }
 
-/** False if nothing was changed. */
+/** Replaces a damaged LevelDB by its intact records, if they form a usable log. False if nothing was changed. */
 export async function rebuildLog(
   disk: Disk,
   { directory, applied, recover, scratch }: RebuildOptions,

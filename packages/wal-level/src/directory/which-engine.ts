@@ -72,8 +72,9 @@ function continued(segments: LogStore, kept: LogState, begun: LogState): LogStor
 }
 
 /**
- * Leaves the LevelDB beside segments as nothing but their lock, and gives the room of its records back. The state record
- * goes first, since it decides where the log is. The identity is replaced last: until then, a later start does this again.
+ * Leaves the LevelDB beside segments as nothing but their lock, and frees the space of its records. The state record
+ * goes first, since it decides where the log is. The identity is replaced last: until then, a later start does this
+ * again.
  */
 export async function leaveOnlyLock(level: Store): Promise<void> {
   if (isOnlyLock(level)) return;

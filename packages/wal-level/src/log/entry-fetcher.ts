@@ -15,7 +15,7 @@ export interface EntryFetcherDeps {
 }
 
 export interface EntryFetcherOptions {
-  /** For messages. */
+  /** The name of the log in error messages. */
   readonly name: string;
   /** A run that filled the whole cache would evict what other readers are about to read. */
   readonly maxRunBytes: number;

@@ -36,7 +36,7 @@ export interface LoadDeps {
 
 export interface LoadOptions {
   readonly log: ResolvedLogOptions;
-  /** For messages: the directory. */
+  /** The name of the log in error messages, usually its directory. */
   readonly name: string;
   readonly identityFile: IdentityCopy;
   readonly expected: MemberIdentity | null;
@@ -65,7 +65,7 @@ export interface LoadedLog {
   readonly terms: TermTable;
   readonly sizes?: RaftLog['sizesAtOpen'];
   readonly leftovers: Leftovers | null;
-  /** The older slot. */
+  /** The high-water slot to write next: the older one. */
   readonly nextSlot: HighWaterSlot;
 }
 

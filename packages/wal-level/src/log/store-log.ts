@@ -39,7 +39,7 @@ export interface StoreLogDeps {
 
 export interface StoreLogOptions {
   readonly log: ResolvedLogOptions;
-  /** For messages: the directory. */
+  /** The name of the log in error messages, usually its directory. */
   readonly name: string;
   readonly systemBootId: string;
 }
@@ -222,8 +222,8 @@ export class StoreLog implements RaftLog {
   }
 
   /**
-   * Marks the log as recovering, from now on and at every start, because it was found by other means that it lost
-   * acknowledged entries, up to `highWaterIndex` at least. Must be called before raft-node uses the log.
+   * Durably marks the log as recovering. For a caller that has learned elsewhere that the log lost acknowledged
+   * entries, up to `highWaterIndex` at least. Must be called before raft-node uses the log.
    */
   beginRecovery({ reason, ...recovery }: LogRecovery, done: Done): void {
     this.#recoveryReason = reason;
@@ -395,7 +395,7 @@ export class StoreLog implements RaftLog {
     return point;
   }
 
-  /** The outcome of running writes is unknown. */
+  /** Fails the log and all pending writes. The outcome of writes in flight is unknown. */
   #fail(error: unknown): void {
     if (this.#failure !== null) return;
     const cause = toWalError(error, this.#options.name);

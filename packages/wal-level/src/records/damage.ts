@@ -22,11 +22,11 @@ export interface Damage {
   readonly where: DamagePlace;
   /** The first uncertain index; null if the damage has none. */
   readonly index: number | null;
-  /** A text with the numbers. */
+  /** A human-readable description. */
   readonly detail: string;
 }
 
-/** `missing entry at index 17: entries go on to 40`. */
+/** Formats damage for a message, such as `missing entry at index 17: entries go on to 40`. */
 export function describeDamage({ what, where, index, detail }: Damage): string {
   return `${what} ${where}${index === null ? '' : ` at index ${index}`}: ${detail}`;
 }

@@ -7,15 +7,15 @@ import { frameRecord, RecordKind, type RecordRead, unframeRecord } from './recor
 
 /** The member whose log is in a directory. */
 export interface DirectoryIdentity {
-  /** 1 to 2^53 - 1. */
+  /** The member's id, 1 to 2^53 - 1. */
   readonly memberId: number;
-  /** 1 to 2^53 - 1. */
+  /** The cluster's id, 1 to 2^53 - 1. */
   readonly clusterId: number;
   /** Random, chosen when the directory is made: 32 hex digits. */
   readonly directoryId: string;
   /** How often the directory was opened, this time included. */
   readonly bootCount: number;
-  /** The cluster that it belonged to before it was moved to a new one by force; 0 if that never happened. */
+  /** The log's original cluster id, if `newClusterId` has replaced it; otherwise 0. */
   readonly formerClusterId: number;
 }
 

@@ -10,7 +10,7 @@ export const STATE_KEY = Uint8Array.of(0x20);
 export const SNAPSHOT_KEY = Uint8Array.of(0x21);
 export const INSTALL_KEY = Uint8Array.of(0x22);
 export const IDENTITY_KEY = Uint8Array.of(0x23);
-/** Only in a log without a directory. */
+/** The keys of the witnesses, used only by a log without a directory. */
 export const HIGH_WATER_KEYS = [Uint8Array.of(0x24), Uint8Array.of(0x25)] as const;
 export const SECOND_IDENTITY_KEY = Uint8Array.of(0x26);
 

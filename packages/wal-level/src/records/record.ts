@@ -28,7 +28,7 @@ export type RecordFault =
   /** Intact, but a field is out of range. */
   | 'field';
 
-/** Completes a sentence that begins with the record. */
+/** Describes a fault, to follow the words "the record". */
 export function describeFault(fault: RecordFault): string {
   return fault === 'misplaced' ? 'belongs in another place' : `has a wrong ${fault}`;
 }

@@ -10,7 +10,7 @@ const NAME = /^(\d{10,16})-([0-9a-f]{16})\.segment$/;
 const SPARE = /^spare-\d+$/;
 /** A compaction removes many segments at once: some 17 for 10,000 of Kubernetes' writes. */
 const MAX_SPARES = 32;
-/** With less free space, a compaction gives nearly all of its files back. */
+/** With less free space than this, only `FEW_SPARES` files are kept for reuse. */
 const AMPLE_BYTES = 1024 ** 3;
 const FEW_SPARES = 4;
 

@@ -18,7 +18,7 @@ const ITEM_BYTES = ENTRY_KEY_BYTES + 4;
 
 /** In the place of a value's length: the record is deleted. */
 const DELETED = 0xffff_ffff;
-/** The same: entries are deleted, from this one up to that of the next item, which stays. */
+/** In the place of a value's length: entries are deleted, from this one up to that of the next item, which stays. */
 const CLEARED = 0xffff_fffe;
 
 /** Deletes the entries of [from, to). */

@@ -14,7 +14,7 @@ export interface NamedRecord {
 
 export class RecordTable implements FrameTarget {
   readonly entries = new EntryPositions();
-  /** By the only byte of the key. */
+  /** The records other than entries, by their one-byte key. */
   readonly named = new Map<number, NamedRecord>();
   // Of the frame that is being applied.
   #segment = 0;

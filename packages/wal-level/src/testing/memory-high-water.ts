@@ -7,9 +7,9 @@ import { type Dispatch, runNow } from '@understudy/store/testing';
 import type { HighWaterDevice } from '../contracts/high-water-device.js';
 import { type HighWaterSlot, newHighWaterFile, SLOT_BYTES } from '../records/high-water.js';
 
-/** What remains after the process has ended. */
+/** The simulated disk of a high-water record. It outlives a simulated process. */
 export class HighWaterMedium {
-  /** The content as the system has it; null once the file is lost. */
+  /** The content including unsynced writes; null if the file is lost. */
   content: Uint8Array | null = newHighWaterFile();
   #synced: Uint8Array | null = newHighWaterFile();
 
@@ -17,7 +17,7 @@ export class HighWaterMedium {
     this.#synced = this.content?.slice() ?? null;
   }
 
-  /** The power fails: unsynced content is lost. */
+  /** Simulates a power cut: unsynced content is lost. */
   crash(): void {
     this.content = this.#synced?.slice() ?? null;
   }

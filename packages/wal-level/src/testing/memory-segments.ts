@@ -18,11 +18,11 @@ interface RunningWrite {
 /** Small, so that a short log has several. */
 const SIZES = { firstBytes: 4096, maxBytes: 16 * 1024 };
 
-/** What remains after the process has ended. */
+/** The simulated disk of a log's segments. It outlives a simulated process. */
 export class SegmentMedium {
-  /** By number, in ascending order. */
+  /** The content of each segment by its number, in ascending order. */
   readonly segments = new Map<number, Uint8Array>();
-  /** At most one. */
+  /** The write in flight, if any. */
   running: RunningWrite | null = null;
 
   /** `mark` has eight bytes, and is different for each log. */
@@ -37,7 +37,7 @@ export class SegmentMedium {
     this.segments.set(segment, content);
   }
 
-  /** The process has ended, or the power has failed: of a running write, the first `kept(length)` bytes remain. */
+  /** Simulates a crash or power cut: only the first `kept(length)` bytes of the write in flight survive. */
   crash(kept: (length: number) => number = () => 0): void {
     const { running } = this;
     this.running = null;
