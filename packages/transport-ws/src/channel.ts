@@ -64,8 +64,8 @@ export function objectionTo(env: Environment, greeting: Greeting, hello: PeerHel
 }
 
 /**
- * The caller may have been removed while it was down and know only a former id of this machine. No other address would
- * tell it, so it gets `removed` here.
+ * Refuses a hello that is addressed to another member id. The caller may have been removed while it was down, and know
+ * only a former id of this machine. It could learn of its removal nowhere else, so it gets `removed` here.
  */
 function objectionToMisled(env: Environment, hello: PeerHello): Rejection {
   const verdict = env.admit(hello);

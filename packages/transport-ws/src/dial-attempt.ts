@@ -31,7 +31,10 @@ export class UnexpectedResponse extends Error {
   }
 }
 
-/** Not a `Refusal`: owners act on those, and nothing shows that a member has answered. */
+/**
+ * The two sides have different secrets. Not a `Refusal`: applications act on those, and nothing proves that the answer
+ * came from a member.
+ */
 export class WrongSecret extends Error {}
 
 export class DialAttempt {

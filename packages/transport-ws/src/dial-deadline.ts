@@ -1,4 +1,4 @@
-/** The time for a dial. It begins anew when the host's name has been looked up, which has limits of its own. */
+/** The timeout of a dial. It restarts after the DNS lookup, which has its own timeout. */
 import type { LookupFunction } from 'node:net';
 
 export class DialDeadline {

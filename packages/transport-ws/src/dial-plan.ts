@@ -45,7 +45,7 @@ export function paceOnFailure(httpAnswersInARow: number): DialPace {
   return httpAnswersInARow > STARTING_DIALS ? 'slow' : 'backoff';
 }
 
-/** With the backoff, these take longer than a restart. */
+/** With backoff, this many dials take longer than a restart of the peer. */
 const RESTARTING_DIALS = 40;
 
 /**

@@ -22,7 +22,7 @@ export interface TransportLogger extends Pick<Logger, 'info' | 'warn'> {}
 /** Opens a connection to `host` and `port`; replaces `net.connect`. */
 export type Connect = (options: object) => Duplex;
 
-/** A snapshot stream that is over. */
+/** A snapshot transfer that has completed or failed. */
 export interface EndedSnapshot {
   readonly peer: number;
   readonly direction: 'out' | 'in';
@@ -30,31 +30,31 @@ export interface EndedSnapshot {
   readonly elapsedMs: number;
 }
 
-/** Who this member is, who may connect, and what is called about connections. */
+/** This member's identity, the admission check for peers, and callbacks for connection events. */
 export interface WsTransportDeps {
   readonly identity: Identity;
   /** Returns whether this peer may have a stream now. Called for both directions. Must not throw. */
   readonly admit: (hello: PeerHello) => Verdict;
-  /** The index of the configuration in force here, sent in the hello. If absent, peers do not get it. */
+  /** Returns the log index of this member's current configuration, for the hello. If absent, no index is sent. */
   readonly configIndex?: () => number;
   /**
-   * A text of at most 2 KiB for the peer's `admit`, which tells two clusters with the same id apart. Without
-   * `configIndex`, it is sent with the index 0.
+   * Returns a description of how the cluster was bootstrapped, at most 2 KiB. The peer's `admit` can use it to tell two
+   * clusters with the same id apart. Without `configIndex`, it is sent with the index 0.
    */
   readonly founding?: () => string;
-  /** A stream with this member has opened; its hello replaces earlier ones. Must not throw. */
+  /** Called when a lane to a peer has opened; `hello` supersedes the peer's earlier ones. Must not throw. */
   readonly onGreeted?: (hello: PeerHello) => void;
-  /** A stream with this member has ended; another one may still be open. Must not throw. */
+  /** Called when a lane to a peer has closed; the other lane may still be open. Must not throw. */
   readonly onParted?: (hello: PeerHello) => void;
-  /** A handshake was refused. Called once in `logIntervalMs` for the same refusal. */
+  /** Called when either side refuses a handshake, at most once per `logIntervalMs` for the same refusal. */
   readonly onRefused?: (refusal: Refusal) => void;
-  /** A ping of this member was answered. Must not throw. */
+  /** Called with the round-trip time when a peer answers a ping. Must not throw. */
   readonly onRoundTrip?: (peer: number, durationMs: number) => void;
-  /** A snapshot was sent or received, or that has failed. Must not throw. */
+  /** Called when a snapshot transfer in either direction has completed or failed. Must not throw. */
   readonly onSnapshotEnded?: (ended: EndedSnapshot) => void;
-  /** In place of the system's connections. */
+  /** Opens outgoing connections, instead of Node's TCP or TLS sockets. */
   readonly connect?: Connect;
-  /** In place of `dns.lookup`, which runs on the threads that write files. It must end by itself. */
+  /** Replaces `dns.lookup`, which shares a thread pool with file writes. Must enforce its own timeout. */
   readonly lookup?: LookupFunction;
   readonly clock?: Clock;
   /** Returns an integer in [0, exclusiveMax). */
@@ -88,7 +88,7 @@ export class Environment {
   readonly #strangers = new LogLimit(Number.POSITIVE_INFINITY);
   /** Every open WebSocket of this transport, so that `stop` can wait for them and cut them. */
   readonly sockets = new Set<WebSocket>();
-  /** Calls once in `pingIntervalMs`. */
+  /** The timer for the pings of all streams; it fires every `pingIntervalMs`. */
   readonly pings: SharedInterval;
 
   constructor(deps: WsTransportDeps, options: ResolvedOptions) {
@@ -123,7 +123,7 @@ export class Environment {
     if (this.#logLimit.allows(key, this.clock.now())) this.logger?.warn(message, fields);
   }
 
-  /** Reported also without a logger, since no callback tells the owner. */
+  /** Logs a secret mismatch. Without a logger it emits a process warning, since no callback reports the mismatch. */
   wrongSecret(address: string, detail: string): void {
     const code = 'wrong-secret';
     if (!this.#logLimit.allows(`${code}/${address}`, this.clock.now())) return;

@@ -4,9 +4,9 @@
  */
 
 export interface PeerFault {
-  /** A text. */
+  /** The cause, in human-readable form. */
   readonly cause: string;
-  /** On the transport's clock. */
+  /** The time of the first failure, on the transport's clock. */
   readonly sinceMs: number;
 }
 
@@ -23,12 +23,12 @@ export class FaultWatch {
     this.#patienceMs = patienceMs;
   }
 
-  /** Null until it is reported. */
+  /** The current fault; null until one has been reported. */
   get fault(): PeerFault | null {
     return this.#sinceMs === null || this.#reported.size === 0 ? null : { cause: this.#cause, sinceMs: this.#sinceMs };
   }
 
-  /** Returns whether this is to be reported now. */
+  /** Records a failure, and returns whether to report it now. `lasts` means that waiting cannot help. */
   failed(cause: string, nowMs: number, lasts: boolean): boolean {
     this.#sinceMs ??= nowMs;
     if (!lasts && nowMs - this.#sinceMs < this.#patienceMs) return false;

@@ -35,7 +35,10 @@ export interface Greeting {
   readonly life: LifeClaim;
   /** The index of the configuration that the sender has in force; undefined if its version does not send it. */
   readonly configIndex: number | undefined;
-  /** The owner's text about its founding. It follows `configIndex`, and is not sent without it. */
+  /**
+   * How the sender's cluster was bootstrapped: see `WsTransportDeps.founding`. It follows `configIndex`, and is not
+   * sent without it.
+   */
   readonly founding?: string | undefined;
 }
 
@@ -58,11 +61,11 @@ export type HandshakeDecoded =
   | { readonly ok: false; readonly reason: string };
 
 const GREETING_BYTES = 40;
-/** Follows the directory id. Older versions do not send it, and skip it. */
+/** The size of the `LifeClaim`, which follows the directory id. Older versions do not send it, and skip it. */
 const LIFE_BYTES = 25;
-/** Follows the incarnation, with the same rule. */
+/** The size of `configIndex`, which follows the `LifeClaim`. Older versions do not send it, and skip it. */
 const CONFIG_INDEX_BYTES = 8;
-/** The length of the text about the founding, which follows it. */
+/** The size of the length prefix of `founding`. */
 const FOUNDING_LENGTH_BYTES = 2;
 const RECOVERING = 1;
 const VOTE_LOST = 2;

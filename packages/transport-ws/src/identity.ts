@@ -18,13 +18,13 @@ export interface Identity {
 export interface LifeClaim {
   /** Random, new for each process; 0 if it is unknown. */
   readonly lifeId: number;
-  /** The term of its log at the start. */
+  /** The log's term when the process opened it. */
   readonly openedTerm: number;
-  /** The last index of its log at the start. */
+  /** The log's last index when the process opened it. */
   readonly openedIndex: number;
-  /** Its log has lost entries. */
+  /** Whether the log has lost entries. */
   readonly recovering: boolean;
-  /** Its log may have lost a vote, so it no longer votes. */
+  /** Whether the log may have lost a vote. If so, the member no longer votes. */
   readonly voteLost: boolean;
 }
 
@@ -42,22 +42,25 @@ export interface PeerHello {
   readonly directoryId: string;
   readonly bootCount: number;
   readonly life: LifeClaim;
-  /** The index of its configuration in force; undefined if its version does not send it. */
+  /** The log index of the peer's current configuration; undefined if the peer does not send it. */
   readonly configIndex?: number | undefined;
-  /** What its owner says about the founding of its cluster; undefined if it says nothing. */
+  /**
+   * How the peer's cluster was bootstrapped (see `WsTransportDeps.founding`); undefined if the peer does not send it.
+   */
   readonly founding?: string | undefined;
   readonly stream: StreamKind;
-  /** The protocol version that both use. */
+  /** The negotiated protocol version. */
   readonly protocol: number;
   readonly dialledBy: 'peer' | 'us';
 }
 
 /**
- * The owner's decision about a peer. `configIndex`, with `removed`, is the index of the configuration that removed it.
+ * The result of `admit`: whether a peer may connect. `configIndex`, with `removed`, is the index of the configuration
+ * that removed it.
  */
 export type Verdict =
   /**
-   * `guest` accepts the peer even if it is not in `setPeers`, since the owner's member list may be behind. A guest is
+   * `guest` accepts the peer even if it is not in `setPeers`, since the local member list may be outdated. A guest is
    * not dialled. It keeps its streams until `setPeers` is called and `admit` refuses it.
    */
   | { readonly ok: true; readonly guest?: boolean }

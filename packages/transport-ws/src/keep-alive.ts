@@ -10,7 +10,7 @@ import { bytesRead, bytesWritten } from './socket.js';
 
 /** A socket that is not silent is pinged once in so many intervals, to measure the round trip. */
 const MEASURE_INTERVALS = 10;
-/** If a silence may not last for so many intervals, each one has a ping: the first ping would come too late. */
+/** If the ping timeout is shorter than this many intervals, a ping is sent in every interval. */
 const PATIENT_INTERVALS = 3;
 
 export interface KeepAliveHandlers {
@@ -34,7 +34,7 @@ export class KeepAlive {
   #bytesWritten = 0;
   /** A whole message, ping or pong has arrived since the last look. */
   #heard = false;
-  /** Intervals since the last ping, and the most of them. */
+  /** Intervals since the last ping. A ping is due when they reach `#mostUnmeasured`. */
   #unmeasured = 0;
   readonly #mostUnmeasured: number;
   readonly #payload = Buffer.alloc(4);
@@ -100,7 +100,7 @@ export class KeepAlive {
     return this.#bytesRead > before;
   }
 
-  /** Also true after a ping or pong of the last look. */
+  /** Whether bytes were written since the last check, including that check's own ping or pong. */
   #hasWritten(): boolean {
     const before = this.#bytesWritten;
     this.#bytesWritten = bytesWritten(this.#socket);

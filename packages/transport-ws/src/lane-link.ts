@@ -19,7 +19,7 @@ export interface LinkOwner {
   readonly id: number;
   readonly counters: PeerCounters;
   readonly schedule: FlushSchedule;
-  /** Its URLs have refused connections for a long time. */
+  /** Whether the peer's URLs have refused connections for a long time. */
   readonly isDown: boolean;
   /** The peer's URLs in the order in which they should be tried. */
   dialUrls(): readonly string[];
@@ -78,7 +78,7 @@ export class LaneLink {
     this.#dialAt('now');
   }
 
-  /** The other lane has connected. */
+  /** Dials at once if this lane was waiting for a peer that was down. Called when the other lane connects. */
   resume(): void {
     if (this.#awaitsPeer) this.#dialAt('now');
   }

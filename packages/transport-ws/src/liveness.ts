@@ -1,5 +1,5 @@
 /**
- * Judges whether the other side of a stream is alive, and measures the round trip. It counts ticks of the ping timer
+ * Decides whether the other side of a stream is alive, and measures the round trip. It counts ticks of the ping timer
  * instead of time: after this process was paused, the first tick must not declare every peer dead. Pure.
  */
 const RTT_WEIGHT = 1 / 8;

@@ -37,11 +37,11 @@ export interface WsTransportOptions {
   readonly dialStaggerMs?: number;
   /** The wait before the second dial in a row; it doubles from dial to dial, with jitter. */
   readonly backoffMinMs?: number;
-  /** The longest such wait. At least `backoffMinMs`. */
+  /** The longest wait between dials. At least `backoffMinMs`. */
   readonly backoffMaxMs?: number;
   /** A stream that lasted this long resets the backoff. */
   readonly stableAfterMs?: number;
-  /** The wait after a refusal that may become an acceptance (unknown member, wiped, wrong cluster ...). */
+  /** The wait before dialling again after a refusal that may be temporary, such as `unknown-member` or `busy`. */
   readonly refusedRetryMs?: number;
   /** The interval of pings on each stream. */
   readonly pingIntervalMs?: number;
@@ -49,23 +49,29 @@ export interface WsTransportOptions {
   readonly pingTimeoutMs?: number;
   /** Bytes that may wait on the control lane of one peer before `send` returns `full`. */
   readonly maxQueuedControlBytes?: number;
-  /** The same for the bulk lane: enough for a few append batches of the largest size. */
+  /**
+   * Bytes that may wait on the bulk lane of one peer before `send` returns `full`. Allow for a few append batches of
+   * the largest size.
+   */
   readonly maxQueuedBulkBytes?: number;
   /** A lane that stays full for this long is dropped. At least `pingIntervalMs`. */
   readonly backPressureTimeoutMs?: number;
-  /** Frames of one callback are sent as one message up to this size, and as several beyond it. */
+  /** The size limit for batching: frames that are sent in the same tick share WebSocket messages of up to this size. */
   readonly maxBatchBytes?: number;
   /** The most incoming connections with an unfinished handshake; further ones are refused with 503. */
   readonly maxPendingHandshakes?: number;
   /** Size of the chunks of a snapshot. */
   readonly snapshotChunkBytes?: number;
-  /** The most snapshot bytes that this member has been sent and not consumed yet. At least `snapshotChunkBytes`. */
+  /**
+   * The flow-control window of an incoming snapshot: bytes that may be received but not yet consumed. The sender may
+   * exceed it by less than one chunk.
+   */
   readonly snapshotWindowBytes?: number;
-  /** The limit for all outgoing snapshots together; 0 for none. `setSnapshotRate` changes it later. */
+  /** The rate limit for all outgoing snapshots together; 0 for none. `setSnapshotRate` changes it later. */
   readonly snapshotBytesPerSecond?: number;
   /** The most incoming snapshots at a time; further ones are refused as busy. */
   readonly maxIncomingSnapshots?: number;
-  /** An incoming snapshot is given up if its sender may send, but does not for this long. */
+  /** An incoming snapshot fails if no data arrives for this long although the flow-control window is open. */
   readonly snapshotIdleTimeoutMs?: number;
   /** How long `stop` waits for closing handshakes before it cuts the remaining connections. */
   readonly stopTimeoutMs?: number;

@@ -1,4 +1,6 @@
-/** What a member remembers about the identity of its cluster, and when two such memories contradict each other. Pure. */
+/**
+ * The bootstrap list and the data directories that a member has recorded, and checks for conflicts with a peer's. Pure.
+ */
 
 export interface PeerPins {
   /** The ids of the bootstrap list, in its order. Empty until a member that joins has learned them. */

@@ -25,7 +25,7 @@ export class PinnedAdmission {
   readonly #file: string;
   /** The peers whose hello had this member's pin. */
   readonly #pinnedBy = new Set<number>();
-  /** As on disk. */
+  /** The same pins as in the file. */
   #pins: StoredPins;
   #hasFailed = false;
 
@@ -46,7 +46,10 @@ export class PinnedAdmission {
     if (this.#pins !== stored || stored === fresh) writePinFile(file, this.#pins);
   }
 
-  /** For the hello. The pins of former members are left out, so that it does not grow with each replacement. */
+  /**
+   * The pins as JSON, for the hello. The pins of former members are left out, so that it does not grow with each
+   * replacement.
+   */
   get text(): string {
     const { initial, directories } = this.#pins;
     const current = [this.#self, ...this.peers].map((id) => [id, directories[id]]);
@@ -99,7 +102,7 @@ export class PinnedAdmission {
     this.#pins = pins;
   }
 
-  /** Only a newcomer stops, and only on the word of one of its peers. */
+  /** Fails this member, but only if it is not accepted yet and the conflict is with a configured peer. */
   #conflict(peer: number, conflict: Conflict): void {
     if (!this.#pins.accepted && this.peers.includes(peer)) this.#fail(conflictError(`member ${peer}`, conflict));
   }

@@ -1,4 +1,4 @@
-/** A transport that brings its own `admit`, for clusters whose members are listed by hand. */
+/** A transport with a built-in admission check, for clusters whose members are listed by hand. */
 import type { PeerAddress, RaftLog, RaftNodeOptions, TransportHandlers } from '@understudy/raft-node';
 import type { TransportLogger } from './environment.js';
 import type { Identity } from './identity.js';
@@ -15,20 +15,23 @@ export interface PinnedTransportDeps {
   readonly logger?: TransportLogger;
 }
 
-/** `bootstrap` must be the node's: a member that joins has none. */
+/** Options of a `PinnedTransport`. Pass the same `bootstrap` as to the node; a member that joins has none. */
 export interface PinnedTransportOptions extends WsTransportOptions, Pick<RaftNodeOptions, 'bootstrap'> {
-  /** Where the pins are kept: on the disk of the log, in a directory that exists. */
+  /**
+   * The file that records (pins) the data directory id of each member. It must be on the same disk as the log, in an
+   * existing directory.
+   */
   readonly file: string;
 }
 
 /** New members refuse each other until all have met, so they dial again soon. */
 const RETRY_MS = 250;
-/** The hello has a pin for each. */
+/** The limit on cluster size, since the hello contains a pin for each member. */
 const MAX_MEMBERS = 32;
 
 /**
- * Refuses a member that has lost its data directory or has another bootstrap list; the node of that member fails. A new
- * member is connected only after it has met all of its peers.
+ * A transport that refuses a member that has lost its data directory or has a different bootstrap list; the refused
+ * member's node fails. A new member connects only after all of its peers have recorded its directory id.
  */
 export class PinnedTransport extends WsTransport {
   readonly #admission: PinnedAdmission;

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import type { Logger } from '@understudy/raft-node';
 
-/** For what must be seen although the owner has given no logger. */
+/** The fallback logger: emits warnings as process warnings, and drops other messages. */
 export const PROCESS_WARNINGS: Pick<Logger, 'info' | 'warn'> = {
   info: () => {},
   warn: (message, fields) => process.emitWarning(message, { detail: inspect(fields, { breakLength: Infinity }) }),

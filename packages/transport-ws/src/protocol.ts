@@ -53,8 +53,8 @@ export type RefusalReason =
   /** A limit is reached; the caller may try later. */
   | 'busy'
   /**
-   * Both sides dialled at once and the other stream wins, or it is not known yet which process is alive. Never
-   * reported.
+   * Both sides dialled at once and the other stream wins, or it is not known yet which process is alive. Never passed
+   * to `onRefused`.
    */
   | 'duplicate'
   /** Another running process has a stream under this member id on the same data directory: one directory is a copy. */

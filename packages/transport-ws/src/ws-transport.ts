@@ -23,7 +23,7 @@ import { closeSocket } from './socket.js';
 import { TokenBucket } from './token-bucket.js';
 
 export interface LaneDetails {
-  /** Null while the lane is down. */
+  /** The peer's hello on this lane; null while the lane is down. */
   readonly hello: PeerHello | null;
   readonly waitingBytes: number;
   readonly rttMs: number | null;
@@ -33,9 +33,9 @@ export interface LaneDetails {
 export interface PeerDetails extends PeerStatus {
   readonly control: LaneDetails;
   readonly bulk: LaneDetails;
-  /** Why there is no stream, after that has lasted for `faultAfterMs`; otherwise null. */
+  /** Why the peer is not connected. Set after `faultAfterMs`, or at once if waiting cannot help; otherwise null. */
   readonly fault: PeerFault | null;
-  /** A copy. */
+  /** A copy of the peer's counters at the time of the call. */
   readonly counters: PeerCounters;
 }
 
@@ -47,7 +47,7 @@ export interface SnapshotProgress {
   readonly elapsedMs: number;
 }
 
-/** Strangers choose their own ids, so their number is limited. */
+/** The limit on admitted peers that are not in `setPeers`. They choose their own ids, so there could be any number. */
 const MAX_GUESTS = 64;
 
 type State = 'new' | 'running' | 'stopped';
@@ -94,7 +94,9 @@ export class WsTransport implements Transport {
     });
   }
 
-  /** Throws `stopped` if it was started before. */
+  /**
+   * Starts accepting connections and dialling peers. Throws `stopped` if the transport was started or stopped before.
+   */
   start(handlers: TransportHandlers): void {
     if (this.#state !== 'new') throw new TransportError('stopped', `start of a transport that is ${this.#state}`);
     this.#state = 'running';
@@ -125,7 +127,10 @@ export class WsTransport implements Transport {
     }
   }
 
-  /** Throws `frame-too-large` above `MAX_FRAME_BYTES`. The frame must not be changed before the turn is over. */
+  /**
+   * Queues a frame for a peer. The frame is copied only on the next tick, and must not be modified until then. Throws
+   * `frame-too-large` above `MAX_FRAME_BYTES`.
+   */
   send(to: number, lane: Lane, frame: Uint8Array): SendResult {
     const peer = this.#peers.get(to);
     if (peer === undefined) return 'unknown-peer';
@@ -179,12 +184,15 @@ export class WsTransport implements Transport {
     return [...[...this.#outgoing].map(progress('out')), ...[...this.#incoming].map(progress('in'))];
   }
 
-  /** `connected` means that both lanes are open; `rttMs` is that of the control lane. */
+  /**
+   * The status of a peer; null for an unknown id. `connected` means that both lanes are open; `rttMs` is that of the
+   * control lane.
+   */
   peerStatus(id: number): PeerStatus | null {
     return this.#peers.get(id)?.status() ?? null;
   }
 
-  /** The state of the connections to a peer, for operators; null if it is no peer. */
+  /** The state of the connections to a peer, for operators; null for an unknown id. */
   peerDetails(id: number): PeerDetails | null {
     const peer = this.#peers.get(id);
     if (peer === undefined) return null;
@@ -208,10 +216,7 @@ export class WsTransport implements Transport {
     return this.#acceptor.handleUpgrade(request, socket, head);
   }
 
-  /**
-   * Closes everything; connections that do not close within `stopTimeoutMs` are cut. Frames of this turn are still
-   * sent.
-   */
+  /** Closes everything; connections that do not close within `stopTimeoutMs` are cut. Queued frames are still sent. */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
