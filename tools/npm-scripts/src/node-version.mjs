@@ -1,6 +1,4 @@
-// The Node versions that Understudy supports: the same limit as `engines` in package.json.
-
-const MINIMUM = [20, 19];
+// The Node versions on which the workspace's tools run: the same range as `engines` in the root's package.json.
 
 /**
  * @param {string} version as in `process.versions.node`
@@ -8,7 +6,7 @@ const MINIMUM = [20, 19];
  */
 export function checkNodeVersion(version) {
   const [major, minor] = version.split('.').map(Number);
-  if (major > MINIMUM[0] || (major === MINIMUM[0] && minor >= MINIMUM[1])) return { ok: true };
-  const text = `Understudy needs Node ${MINIMUM.join('.')} or newer (20, 22 and 24 are tested); this is Node ${version}.`;
+  if ((major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major >= 24) return { ok: true };
+  const text = `Understudy needs Node 20 (from 20.19), 22 (from 22.12), or 24 or newer; this is Node ${version}.`;
   return { ok: false, text };
 }

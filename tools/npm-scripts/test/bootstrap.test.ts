@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -10,12 +10,12 @@ import { startProgress } from '../src/progress.mjs';
 import { outputOfFailedTasks } from '../src/turbo-build.mjs';
 
 describe('node version', () => {
-  it('accepts 20.19 and everything newer', () => {
-    for (const version of ['20.19.0', '20.20.2', '22.0.0', '24.1.0']) expect(checkNodeVersion(version).ok).toBe(true);
+  it('accepts those on which the tools run', () => {
+    for (const version of ['20.19.0', '20.20.2', '22.12.0', '24.1.0']) expect(checkNodeVersion(version).ok).toBe(true);
   });
 
-  it('refuses older ones and names both versions', () => {
-    for (const version of ['18.20.0', '20.18.3']) {
+  it('refuses others and names both versions', () => {
+    for (const version of ['18.20.0', '20.18.3', '21.7.3', '22.11.0', '23.11.0']) {
       const result = checkNodeVersion(version);
       expect(result).toMatchObject({ ok: false, text: expect.stringMatching(`20\\.19.*${version}`) });
     }
@@ -111,7 +111,6 @@ describe('tiers', () => {
     const { runStep } = await import('../src/tier-step.js');
     const complain = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     const root = mkdtempSync(join(tmpdir(), 'understudy-step-'));
-    mkdirSync(join(root, 'node_modules', '.bin'), { recursive: true });
     const result = await runStep(
       { name: 'unit tests', bin: 'missing', args: [], counted: true },
       { root, folder: root },
