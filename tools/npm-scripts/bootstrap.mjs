@@ -10,11 +10,12 @@ import { installWhenNeeded } from './src/install.mjs';
 import { checkNodeVersion } from './src/node-version.mjs';
 import { endWithParent } from './src/orphan.mjs';
 import { ROOT } from './src/root.mjs';
+import { toolCommand } from './src/tool-command.mjs';
 import { useWorkspaceTools } from './src/tool-environment.mjs';
 import { buildWhenNeeded } from './src/turbo-build.mjs';
 
 /**
- * `bin` runs a tool of node_modules/.bin; `module` is imported and its `main(args)` awaited in this process, so that
+ * `bin` runs a tool of node_modules; `module` is imported and its `main(args)` awaited in this process, so that
  * Ctrl-C reaches one process instead of a chain of wrappers. `build` is the task that must be done before, and
  * `env` is added to the environment.
  */
@@ -82,9 +83,7 @@ async function runModule(path, args) {
 }
 
 function runBin(name, args) {
-  const windows = process.platform === 'win32';
-  const file = join(ROOT, 'node_modules', '.bin', windows ? `${name}.cmd` : name);
-  const child = spawn(file, args, { cwd: ROOT, stdio: 'inherit', shell: windows });
+  const child = spawn(...toolCommand(ROOT, name, args), { cwd: ROOT, stdio: 'inherit' });
   const stop = () => child.kill('SIGTERM');
   process.on('SIGTERM', stop);
   return new Promise((resolve) => {

@@ -5,6 +5,7 @@ import { delimiter, join } from 'node:path';
 import { readArguments, usageError } from './packing/command-line.js';
 import { packCommands } from './packing/commands.js';
 import { runCaptured } from './src/captured-command.mjs';
+import { npmCommand } from './src/tool-command.mjs';
 
 const USAGE = `usage: npm run install:commands -- [--prefix FOLDER]
 
@@ -29,7 +30,7 @@ async function install(prefix: string): Promise<void> {
   try {
     const args = ['install', '--global', '--prefix', prefix, '--no-audit', '--no-fund', await packCommands(cwd)];
     const explain = (output: string): string => (output.includes('EACCES') ? `${output}\n${WITHOUT_ROOT}` : output);
-    await runCaptured('installing the commands', 'npm', args, { cwd, explain });
+    await runCaptured('installing the commands', ...npmCommand(args), { cwd, explain });
   } finally {
     await rm(cwd, { recursive: true });
   }

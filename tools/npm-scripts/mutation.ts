@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { runCaptured } from './src/captured-command.mjs';
 import { ROOT } from './src/root.mjs';
 import { runStep } from './src/tier-step.js';
+import { npmCommand } from './src/tool-command.mjs';
 
 const PACKAGES = ['raft-core', 'wal-level', 'membership'];
 const STRYKER_VERSION = '9.6.1';
@@ -52,7 +53,7 @@ async function installStryker(): Promise<void> {
   const packages = ['core', 'vitest-runner'].map((name) => `@stryker-mutator/${name}@${STRYKER_VERSION}`);
   // Without its peers, or it would get a second vitest.
   const flags = ['--prefix=.', '--legacy-peer-deps', '--ignore-scripts', '--no-audit', '--no-fund'];
-  await runCaptured('installing Stryker', 'npm', ['install', ...flags, ...packages], { cwd: STRYKER_HOME });
+  await runCaptured('installing Stryker', ...npmCommand(['install', ...flags, ...packages]), { cwd: STRYKER_HOME });
   writeFileSync(stamp, '');
 }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { manifestOf } from '../bundle/workspace-sources.mjs';
 import { runCaptured } from '../src/captured-command.mjs';
 import { ROOT } from '../src/root.mjs';
+import { npmCommand } from '../src/tool-command.mjs';
 import { tarballOf } from './libraries.js';
 
 /** Not the root's name: on npm that is someone else's package, which `npm update --global` would install. */
@@ -12,15 +13,15 @@ const NAME = '@understudy/commands';
 
 /** Resolves to the path of the tarball. */
 export async function packCommands(destination: string): Promise<string> {
-  await runCaptured('building', 'node', ['tools/npm-scripts/bundle-commands.mjs'], { cwd: ROOT });
-  const { version, description, license, type, engines, dependencies, bin } = manifestOf('.');
+  await runCaptured('building', process.execPath, ['tools/npm-scripts/bundle-commands.mjs'], { cwd: ROOT });
+  const { version, description, license, type, dependencies, bin } = manifestOf('.');
   const manifest = {
     name: NAME,
     version,
     description,
     license,
     type,
-    engines,
+    engines: manifestOf('apps/server').engines,
     dependencies,
     bin: { ...bin, ctl: bin.understudyctl },
   };
@@ -28,7 +29,7 @@ export async function packCommands(destination: string): Promise<string> {
   try {
     await writeFile(join(folder, 'package.json'), JSON.stringify(manifest, null, 2));
     for (const path of ['dist', 'LICENSE']) await cp(join(ROOT, path), join(folder, path), { recursive: true });
-    await runCaptured('packing', 'npm', ['pack', folder, '--pack-destination', destination], { cwd: folder });
+    await runCaptured('packing', ...npmCommand(['pack', folder, '--pack-destination', destination]), { cwd: folder });
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { manifestOf } from '../bundle/workspace-sources.mjs';
 import { runCaptured } from '../src/captured-command.mjs';
 import { ROOT } from '../src/root.mjs';
+import { toolCommand } from '../src/tool-command.mjs';
 import { outputOfFailedTasks } from '../src/turbo-build.mjs';
 
 interface Manifest {
@@ -34,9 +35,10 @@ export async function packLibraries(names: readonly string[], destination: strin
     for (const other of all) if (other.name in dependencies) needed.add(other);
   }
   const filters = [...needed].map(({ name }) => `--filter=${name}`);
-  await runCaptured('building', 'turbo', ['run', 'build', ...filters], { cwd: ROOT, explain: outputOfFailedTasks });
+  const build = toolCommand(ROOT, 'turbo', ['run', 'build', ...filters]);
+  await runCaptured('building', ...build, { cwd: ROOT, explain: outputOfFailedTasks });
   const hook = `--config.pnpmfile=${join(import.meta.dirname, 'siblings-as-peers.cjs')}`;
   const pack = ['pack', hook, '--config.ignore-scripts=true', '--pack-destination', destination];
-  await runCaptured('packing', 'pnpm', [...filters, ...pack], { cwd: ROOT });
+  await runCaptured('packing', ...toolCommand(ROOT, 'pnpm', [...filters, ...pack]), { cwd: ROOT });
   return [...needed].map((manifest) => join(destination, tarballOf(manifest)));
 }

@@ -32,7 +32,6 @@ export function runCaptured(label, file, args, options) {
       cwd,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' },
-      shell: process.platform === 'win32',
     });
     let output = '';
     const take = (chunk) => {

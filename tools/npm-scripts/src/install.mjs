@@ -4,15 +4,15 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCaptured } from './captured-command.mjs';
+import { npmCommand, toolCommand } from './tool-command.mjs';
 
 /** @param {string} root */
 export async function installWhenNeeded(root) {
   const stampPath = join(root, 'node_modules', '.understudy-install');
   const wanted = installStamp(root);
   if (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === wanted) return;
-  const [file, prefix] = pnpmCommand(root);
-  const args = [...prefix, 'install', '--frozen-lockfile', '--reporter=append-only'];
-  await runCaptured('installing dependencies', file, args, { cwd: root });
+  const args = ['install', '--frozen-lockfile', '--reporter=append-only'];
+  await runCaptured('installing dependencies', ...pnpmCommand(root, args), { cwd: root });
   writeFileSync(stampPath, wanted);
 }
 
@@ -29,12 +29,12 @@ export function installStamp(root) {
   return `${hash.digest('hex')}\n`;
 }
 
-/** The pnpm of an earlier install if it has the right version, which needs no network; otherwise npx fetches it. */
-function pnpmCommand(root) {
+/** The pnpm of an earlier install if it has the right version, which needs no network; otherwise npm fetches it. */
+function pnpmCommand(root, args) {
   const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const installed = join(root, 'node_modules', 'pnpm', 'package.json');
   if (existsSync(installed) && `pnpm@${JSON.parse(readFileSync(installed, 'utf8')).version}` === packageManager) {
-    return [process.execPath, [join(root, 'node_modules', 'pnpm', 'bin', 'pnpm.cjs')]];
+    return toolCommand(root, 'pnpm', args);
   }
-  return ['npx', ['--yes', packageManager]];
+  return npmCommand(['exec', '--yes', '--', packageManager, ...args]);
 }

@@ -1,4 +1,4 @@
-// One step of a test tier: a tool of node_modules/.bin whose output goes to the terminal. Steps that run vitest also
+// One step of a test tier: a tool of node_modules whose output goes to the terminal. Steps that run vitest also
 // write a JSON report with the counts, and may be retried after a timeout.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { filesToRetry } from './retry-policy.js';
 import type { FileReport, RunReport } from './run-reporter.js';
 import { type Counts, total } from './tier-summary.js';
+import { toolCommand } from './tool-command.mjs';
 
 const REPORTER = fileURLToPath(new URL('run-reporter.ts', import.meta.url));
 
@@ -84,13 +85,17 @@ async function runVitest(step: Step, place: StepPlace): Promise<RunReport & { re
 
 /** Returns whether the step ended with exit code 0. */
 async function run(step: Step, place: StepPlace): Promise<boolean> {
-  const child = spawn(join(place.tools ?? place.root, 'node_modules', '.bin', step.bin), [...step.args], {
-    cwd: place.root,
-    stdio: place.output ?? 'inherit',
-    env: { ...process.env, ...step.env },
-    shell: process.platform === 'win32',
-  });
-  return (await exitCode(child)) === 0;
+  try {
+    const child = spawn(...toolCommand(place.tools ?? place.root, step.bin, step.args), {
+      cwd: place.root,
+      stdio: place.output ?? 'inherit',
+      env: { ...process.env, ...step.env },
+    });
+    return (await exitCode(child)) === 0;
+  } catch (error) {
+    console.error(`could not be started: ${(error as Error).message}`);
+    return false;
+  }
 }
 
 /**
@@ -98,7 +103,7 @@ async function run(step: Step, place: StepPlace): Promise<boolean> {
  * step begins then, whatever the result of this one is.
  */
 function exitCode(child: ChildProcess): Promise<number> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     let interrupted = false;
     const forward = (signal: NodeJS.Signals): void => {
       interrupted = true;
@@ -106,17 +111,11 @@ function exitCode(child: ChildProcess): Promise<number> {
     };
     process.on('SIGTERM', forward);
     process.on('SIGINT', forward);
-    const finish = (code: number): void => {
+    child.on('error', reject);
+    child.on('close', (code, signal) => {
       process.off('SIGTERM', forward);
       process.off('SIGINT', forward);
-      resolve(code);
-    };
-    child.on('error', (error) => {
-      console.error(`could not be started: ${error.message}`);
-      finish(1);
-    });
-    child.on('close', (code, signal) => {
-      finish(code ?? 1);
+      resolve(code ?? 1);
       if (interrupted || signal === 'SIGINT' || signal === 'SIGTERM') process.exit(130);
     });
   });

@@ -1,16 +1,16 @@
 // Builds every package, and the commands of the root, with turbo, whose cache reduces an unchanged build to about a
 // second. Declarations take most of the time of a full build; only programs that import a package from its `dist/` need
 // them.
-import { join } from 'node:path';
 import { runCaptured } from './captured-command.mjs';
+import { toolCommand } from './tool-command.mjs';
 
 /**
  * @param {string} root
  * @param {'build' | 'bundle'} task `bundle` leaves out the declarations
  */
 export async function buildWhenNeeded(root, task) {
-  const turbo = join(root, 'node_modules', '.bin', 'turbo');
-  await runCaptured('building', turbo, ['run', task, '//#commands', '--output-logs=full'], {
+  const turbo = toolCommand(root, 'turbo', ['run', task, '//#commands', '--output-logs=full']);
+  await runCaptured('building', ...turbo, {
     cwd: root,
     detail: (line) => /^(\S+):\w+:/.exec(line)?.[1] ?? '',
     quietWhen: (output) => output.includes('FULL TURBO'),

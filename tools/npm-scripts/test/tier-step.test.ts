@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -12,14 +12,14 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 it('a run that is asked to end begins no further step, even if the running tool ends without an error', async () => {
-  const bin = join(root, 'node_modules', '.bin');
-  mkdirSync(bin, { recursive: true });
-  const tool = `#!${process.execPath}
+  const folder = join(root, 'node_modules', 'tool');
+  mkdirSync(folder, { recursive: true });
+  const tool = `
     process.on('SIGTERM', () => process.exit(0));
     setInterval(() => {}, 1000);
     console.log('running');`;
-  writeFileSync(join(bin, 'tool'), tool);
-  chmodSync(join(bin, 'tool'), 0o755);
+  writeFileSync(join(folder, 'tool.js'), tool);
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ bin: 'tool.js' }));
   const script = `
     const { runStep } = await import(${JSON.stringify(new URL('../src/tier-step.ts', import.meta.url).href)});
     const root = ${JSON.stringify(root)};
