@@ -13,7 +13,7 @@ const BAD = '#d4824a';
 const TEXT = '#808890';
 
 export function chartOf(lines: readonly Line[]): string {
-  const rows = lines.flatMap((line) => (line.ratio === null ? [] : [{ ...line, ratio: line.ratio.median }]));
+  const rows = lines.flatMap((line) => (line.ratio === null ? [] : [{ ...line, ratio: line.ratio.overall }]));
   const height = TOP + rows.length * ROW + 10;
   const etcd = NAMES + SCALE;
   const bars = rows.map(({ name, better, ratio }, index) => {

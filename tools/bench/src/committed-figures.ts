@@ -1,6 +1,6 @@
 /**
  * The figures that were committed last, in `figures.json`. Only ratios are compared, since absolute figures depend on the
- * machine. A line is worse if the runs of now are all beyond those of then, and the medians differ by more than noise.
+ * machine. A line is worse if the runs of now are all beyond those of then, and the ratios differ by more than noise.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -44,8 +44,8 @@ export function worseLines(now: readonly Line[], before: readonly Line[]): strin
     if (ratio === null || then === null || then === undefined) return [];
     const worse =
       better === 'more'
-        ? ratio.highest < then.lowest && ratio.median < then.median * (1 - NOISE)
-        : ratio.lowest > then.highest && ratio.median > then.median * (1 + NOISE);
-    return worse ? [`${name}: x${ratio.median.toFixed(2)} of etcd's, was x${then.median.toFixed(2)}`] : [];
+        ? ratio.highest < then.lowest && ratio.overall < then.overall * (1 - NOISE)
+        : ratio.lowest > then.highest && ratio.overall > then.overall * (1 + NOISE);
+    return worse ? [`${name}: x${ratio.overall.toFixed(2)} of etcd's, was x${then.overall.toFixed(2)}`] : [];
   });
 }

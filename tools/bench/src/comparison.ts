@@ -1,4 +1,4 @@
-/** The figures of a scenario: the same of two sides, taken in turns, so that the ratios hold on a busy machine. */
+/** The figures of a scenario: the same of two sides, from runs in turns or from spans at the same moment. */
 import { median } from './latencies.js';
 
 /** What a figure says. */
@@ -8,13 +8,13 @@ export interface Measure {
   readonly better: 'more' | 'less';
 }
 
-/** A figure of all runs. */
+/** A figure of all runs or spans. */
 export interface Line extends Measure {
-  /** Medians of the first side, and of the second if that was measured. */
+  /** The figure of the first side, and of the second if that was measured. */
   readonly ours: number;
   readonly theirs?: number;
-  /** Ours to theirs in each pair of runs; null without a pair. */
-  readonly ratio: { readonly median: number; readonly lowest: number; readonly highest: number } | null;
+  /** Ours to theirs, with the extremes of the single pairs; null without a pair. */
+  readonly ratio: { readonly overall: number; readonly lowest: number; readonly highest: number } | null;
 }
 
 /** The requests of a load that failed, in all runs together. */
@@ -24,19 +24,32 @@ export interface Failures {
   theirs: number;
 }
 
+interface Series {
+  readonly measure: Measure;
+  readonly ours: number[];
+  readonly theirs: number[];
+  /** The length of each span; empty if the values are those of runs. */
+  readonly spansMs: number[];
+}
+
 export class Comparison {
   readonly sides: readonly [ours: string, theirs: string];
-  readonly #values = new Map<string, { measure: Measure; ours: number[]; theirs: number[] }>();
+  readonly #series = new Map<string, Series>();
   readonly #failures = new Map<string, Failures>();
 
   constructor(ours = 'understudy', theirs = 'etcd') {
     this.sides = [ours, theirs];
   }
 
+  /** Adds the figure of a run. The median of the runs counts. */
   add(side: string, measure: Measure, value: number): void {
-    const found = this.#values.get(measure.name) ?? { measure, ours: [], theirs: [] };
-    found[this.#whose(side)].push(value);
-    this.#values.set(measure.name, found);
+    this.#seriesOf(measure)[this.#whose(side)].push(value);
+  }
+
+  /** Adds the figure of a span. The mean over time counts, since a median would hide periodic background work. */
+  addSpan(side: string, measure: Measure, value: number, spanMs: number): void {
+    this.add(side, measure, value);
+    if (this.#whose(side) === 'ours') this.#seriesOf(measure).spansMs.push(spanMs);
   }
 
   addFailures(side: string, name: string, count: number): void {
@@ -47,24 +60,38 @@ export class Comparison {
   }
 
   lines(): Line[] {
-    return [...this.#values.values()].map(({ measure, ours, theirs }) => {
-      const ratios = ours.flatMap((value, run) => {
-        const other = theirs[run];
-        return other === undefined || other === 0 ? [] : [value / other];
-      });
-      const ratio =
-        ratios.length === 0
-          ? null
-          : { median: median(ratios), lowest: Math.min(...ratios), highest: Math.max(...ratios) };
-      return { ...measure, ours: median(ours), ...(theirs.length > 0 && { theirs: median(theirs) }), ratio };
-    });
+    return [...this.#series.values()].map(lineOf);
   }
 
   failures(): Failures[] {
     return [...this.#failures.values()];
   }
 
+  #seriesOf(measure: Measure): Series {
+    const series = this.#series.get(measure.name) ?? { measure, ours: [], theirs: [], spansMs: [] };
+    this.#series.set(measure.name, series);
+    return series;
+  }
+
   #whose(side: string): 'ours' | 'theirs' {
     return side === this.sides[0] ? 'ours' : 'theirs';
   }
+}
+
+function lineOf({ measure, ours, theirs, spansMs }: Series): Line {
+  const inSpans = spansMs.length > 0;
+  const average = (values: readonly number[]): number => (inSpans ? weightedMean(values, spansMs) : median(values));
+  const figures = { ...measure, ours: average(ours), ...(theirs.length > 0 && { theirs: average(theirs) }) };
+  const ratios = ours.flatMap((value, index) => {
+    const other = theirs[index];
+    return other === undefined || other === 0 ? [] : [value / other];
+  });
+  if (ratios.length === 0) return { ...figures, ratio: null };
+  const overall = inSpans ? average(ours) / average(theirs) : median(ratios);
+  return { ...figures, ratio: { overall, lowest: Math.min(...ratios), highest: Math.max(...ratios) } };
+}
+
+function weightedMean(values: readonly number[], weights: readonly number[]): number {
+  const total = weights.reduce((sum, weight) => sum + weight, 0);
+  return values.reduce((sum, value, index) => sum + value * (weights[index] as number), 0) / total;
 }

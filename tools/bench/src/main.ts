@@ -1,11 +1,13 @@
 /**
  * `npm run bench`: real clusters on this machine, every write synced by a quorum, load from a process of its own. Where
- * `etcd` is installed, the same on it in turns, and all ratios at the end; without it, our figures alone.
+ * `etcd` is installed, the same on it, and all ratios at the end; without it, our figures alone.
  */
 import './tested-server.js';
 
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { SERVER_BIN } from '@understudy/testbed';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { chartOf } from './chart.js';
 import { type Figures, linesOf, readFigures, saveFigures, worseLines } from './committed-figures.js';
@@ -29,7 +31,7 @@ import { bytesWritten, restartAfterStop, restartsAfterKill } from './restart.js'
 import { benchScrubber } from './scrubber.js';
 import {
   largePuts,
-  ordinaryDay,
+  ordinaryLatencies,
   putsOfMany,
   putsOfOne,
   reads,
@@ -37,6 +39,7 @@ import {
   securedUpdates,
   sharedWatches,
   smallGets,
+  uncompactedUpdates,
   updates,
 } from './shapes.js';
 import { benchDistantFollower } from './slow/distant-follower.js';
@@ -44,13 +47,18 @@ import { listFlood } from './slow/list-flood.js';
 import { benchSlowDisk } from './slow/slow-disk.js';
 import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
+import { benchOrdinaryDay } from './together/ordinary-day.js';
 
-const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+const CHART = resolve(ROOT, 'docs/benchmarks.svg');
 const COMPARED_UNDER_GO = [
   'large-puts',
   'gets',
   'day',
+  'quiet-day',
+  'day-latency',
   'updates',
+  'uncompacted',
   'secured',
   'reads',
   'watches',
@@ -84,13 +92,17 @@ const OWN_SIDES: Partial<Record<Scenario, Comparison['sides']>> = {
 };
 
 const SCENARIOS_HELP = `
+Scenarios with both sides at the same moment, for CPU in percent of a core and peak memory:
+  day         an ordinary day: --rate of Kubernetes' writes a second, and as many gets; needs Go
+  quiet-day   the same at a fifth of that rate
 Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
   puts        256 bytes, by 1 client and by 1,000
   large-puts  64 kB, by 16 clients
   gets        one small key, by 1,000 clients
   updates     compare and put of 3 kB by 100 clients, with compactions and a watch on each member, as Kubernetes writes
   secured     the same with TLS and authentication, as the chart deploys it; needs openssl
-  day         an ordinary day: 200 of those writes and 200 gets a second
+  uncompacted updates without compactions
+  day-latency the latency of 200 updates a second, beside 200 gets
   reads       pages of 500 values of 3 kB by 4 clients, and single values by 100, as Kubernetes reads
   watches     1,000 watchers of one key, which share ten streams; also on cold members
   restart     bytes written by 100,000 puts, and restarts right after them, after SIGTERM and after a kill
@@ -114,7 +126,7 @@ Scenarios under a Node client:
 Without a server:
   library     proposals with @understudy/cluster, to those with bare raft-node; takes --runs and --percent
 
-CPU is the processor time of all members for one operation, unless a line names the leader.`;
+CPU in µs is the processor time of all members for one operation, unless a line names the leader.`;
 
 const command = new Command('bench')
   .description('Measures clusters of real processes, beside etcd if it is installed.')
@@ -125,6 +137,10 @@ const command = new Command('bench')
   )
   .option('--runs <count>', "pairs of runs of each scenario under etcd's Go client", count, 3)
   .option('--percent <count>', 'of the requests, keys and seconds of those scenarios, for a short trial', count, 100)
+  .option('--rate <count>', 'day: writes a second for each side; keep the machine below saturation', count, 100)
+  .option('--seconds <seconds>', 'day: how long it is measured, after the warm-up', count, 240)
+  .option('--against <file>', 'compare with the dist/understudy.js of another build, instead of etcd', file)
+  .option('--against-node <file>', 'compare with our server on this Node executable, instead of etcd', file)
   .option('--rss-puts <count>', 'memory: puts before it is read', count, 200_000)
   .option('--idle-seconds <seconds>', 'idle: how long', count, 30)
   .option('--settle-seconds <seconds>', 'idle: how long the servers rest before it is measured again', count, 300)
@@ -149,6 +165,10 @@ const options = command.parse().opts<{
   only: readonly Scenario[];
   runs: number;
   percent: number;
+  rate: number;
+  seconds: number;
+  against?: string;
+  againstNode?: string;
   rssPuts: number;
   idleSeconds: number;
   settleSeconds: number;
@@ -171,10 +191,15 @@ const options = command.parse().opts<{
 
 // Every member inherits it, whichever scenario starts it, and etcd ignores it.
 if (options.walEngine !== undefined) process.env['UNDERSTUDY_WAL_ENGINE'] = options.walEngine;
-const version = options.etcd ? etcdVersion() : null;
+const baseline: Side | null =
+  (options.against ?? options.againstNode) === undefined
+    ? null
+    : { name: 'baseline', command: [options.againstNode ?? process.execPath, options.against ?? SERVER_BIN] };
+const version = options.etcd && baseline === null ? etcdVersion() : null;
 const etcd = version !== null;
 const machine = `${machineFacts()} · ${etcd ? `etcd ${version}` : 'without etcd'}`;
 print(machine);
+if (baseline?.command) print(`baseline: ${baseline.command.join(' ')}`);
 if (options.walEngine !== undefined) print(`--wal-engine=${options.walEngine}`);
 const go = buildGoLoad();
 if (!go) print(`Go is not installed: a Node client sends the puts, and these are left out: ${NEED_GO.join(', ')}`);
@@ -184,28 +209,33 @@ if (options.save && !(etcd && go && options.percent === 100)) {
 
 const valueBytes = SMALL_BYTES;
 const pairs = { runs: options.runs, scale: options.percent / 100, client: go ? 'go' : 'grpc' } as const;
-const servers: Side[] = [{ name: 'understudy' }, ...(etcd ? [{ name: 'etcd', kind: 'etcd' } as const] : [])];
-const besideEtcd =
+const other: Side | null = etcd ? { name: 'etcd', kind: 'etcd' } : baseline;
+const servers: Side[] = [{ name: 'understudy' }, ...(other === null ? [] : [other])];
+const day = { sides: servers, rate: options.rate, seconds: options.seconds, scale: pairs.scale };
+const inTurns =
   (...works: Work[]) =>
   (comparison: Comparison) =>
     inPairs(comparison, { ...pairs, sides: servers }, works);
 
 const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>> = {
-  puts: besideEtcd(putsOfOne, putsOfMany),
-  'large-puts': besideEtcd(largePuts),
-  gets: besideEtcd(smallGets),
-  day: besideEtcd(ordinaryDay),
-  updates: besideEtcd(updates),
+  puts: inTurns(putsOfOne, putsOfMany),
+  'large-puts': inTurns(largePuts),
+  gets: inTurns(smallGets),
+  day: (comparison) => benchOrdinaryDay(comparison, day),
+  'quiet-day': (comparison) => benchOrdinaryDay(comparison, { ...day, rate: day.rate / 5 }),
+  'day-latency': inTurns(ordinaryLatencies),
+  updates: inTurns(updates),
+  uncompacted: inTurns(uncompactedUpdates),
   secured: (comparison) =>
     inPairs(comparison, { ...pairs, sides: servers.map((side) => ({ ...side, tls: true })) }, [securedUpdates]),
-  reads: besideEtcd(reads),
-  watches: besideEtcd(sharedWatches),
-  restart: besideEtcd(restartAfterStop, restartsAfterKill),
-  failover: besideEtcd(failovers),
-  nodes: besideEtcd(kubernetesNodes),
+  reads: inTurns(reads),
+  watches: inTurns(sharedWatches),
+  restart: inTurns(restartAfterStop, restartsAfterKill),
+  failover: inTurns(failovers),
+  nodes: inTurns(kubernetesNodes),
   'slow-disk': (comparison) => benchSlowDisk(comparison, { ...pairs, sides: servers }),
   distant: (comparison) => benchDistantFollower(comparison, { ...pairs, sides: servers }),
-  'list-flood': besideEtcd(listFlood),
+  'list-flood': inTurns(listFlood),
   engines: (comparison) => {
     const sides = comparison.sides.map((name) => ({ name, flags: [`--wal-engine=${name}`] }));
     return inPairs(comparison, { ...pairs, sides }, [putsOfOne, putsOfMany, bytesWritten]);
@@ -241,7 +271,7 @@ const finished = new Map<Scenario, Comparison>();
 for (const scenario of options.only) {
   if (!go && NEED_GO.some((name) => name === scenario)) continue;
   print(`\n${scenario}`);
-  const comparison = new Comparison(...(OWN_SIDES[scenario] ?? []));
+  const comparison = new Comparison(...(OWN_SIDES[scenario] ?? servers.map(({ name }) => name)));
   const began = performance.now();
   const stolen = stolenShare();
   try {
@@ -264,7 +294,7 @@ for (const comparisons of [compared.map(([, comparison]) => comparison), ...own]
 const figures: Figures = Object.fromEntries(
   compared.map(([scenario, each]) => [scenario, { machine, lines: each.lines(), failures: each.failures() }]),
 );
-const worse = go && options.percent === 100 ? worseLines(linesOf(figures), linesOf(readFigures())) : [];
+const worse = etcd && go && options.percent === 100 ? worseLines(linesOf(figures), linesOf(readFigures())) : [];
 if (worse.length > 0) print(`\nworse than the committed figures:\n  ${worse.join('\n  ')}`);
 if (options.save) writeFileSync(CHART, chartOf(linesOf(saveFigures(COMPARED, figures))));
 
@@ -272,6 +302,12 @@ function count(text: string): number {
   const value = Number(text);
   if (Number.isSafeInteger(value) && value > 0) return value;
   throw new InvalidArgumentError('It must be a whole number above 0.');
+}
+
+function file(text: string): string {
+  const path = resolve(ROOT, text);
+  if (existsSync(path)) return path;
+  throw new InvalidArgumentError(`${path} does not exist.`);
 }
 
 function counts(text: string): number[] {

@@ -3,7 +3,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { TestCluster, TestMember } from '@understudy/testbed';
 import { goLoadPath } from './go-load.js';
 import { nodeScript, runLoad } from './load-process.js';
-import { endedChildrenCpuMs, machineBusyMs, mainThreadCpuMs, processUsage, writtenBytes } from './process-usage.js';
+import {
+  endedChildrenCpuMs,
+  machineBusyMs,
+  mainThreadCpuMs,
+  peakMemoryMb,
+  processUsage,
+  totalCpuMs,
+  writtenBytes,
+} from './process-usage.js';
 
 /** etcd's Go client; or, for puts alone, one in Node: our own, or a minimal one for gRPC, which uses only the leader. */
 export type LoadClient = 'go' | 'native' | 'grpc';
@@ -73,15 +81,21 @@ export interface Measurement extends LoadResult {
   readonly writtenBytes: number;
   /** The leader's comes first. */
   readonly rssMb: readonly number[];
+  /** The highest of any member since its start. */
+  readonly peakMb: number;
   /** CPU that neither the servers nor the load used, in cores. */
   readonly otherCores: number;
 }
 
-export function runShape(members: readonly TestMember[], shape: LoadShape, onCue?: () => void): Promise<LoadResult> {
+export type Endpoint = Pick<TestMember, 'clientUrl' | 'tlsUrl'>;
+
+export const pidsOf = (members: readonly TestMember[]): number[] => members.map(({ process }) => process.pid);
+
+export function runShape(members: readonly Endpoint[], shape: LoadShape, onCue?: () => void): Promise<LoadResult> {
   return runLoad(loadCommand(members, shape), onCue);
 }
 
-export function loadCommand(members: readonly TestMember[], shape: LoadShape): string[] {
+export function loadCommand(members: readonly Endpoint[], shape: LoadShape): string[] {
   const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(
     ({ clientUrl, tlsUrl }) => tlsUrl ?? clientUrl,
   );
@@ -98,10 +112,10 @@ export async function leaderFirst(cluster: TestCluster): Promise<[TestMember, ..
 /** The servers' costs include what they do in `afterMs` after the load. */
 export async function measure(cluster: TestCluster, shape: LoadShape, afterMs = 0): Promise<Measurement> {
   const members = await leaderFirst(cluster);
-  const pids = members.map(({ process }) => process.pid);
+  const pids = pidsOf(members);
   const leader = members[0].process.pid;
   const counters = () => ({
-    clusterMs: pids.reduce((sum, pid) => sum + processUsage(pid).cpuMs, 0),
+    clusterMs: totalCpuMs(pids),
     leaderMs: processUsage(leader).cpuMs,
     mainThreadMs: mainThreadCpuMs(leader),
     loadMs: endedChildrenCpuMs(),
@@ -123,6 +137,7 @@ export async function measure(cluster: TestCluster, shape: LoadShape, afterMs = 
     mainThreadCpuUs: (used('mainThreadMs') * 1000) / operations,
     writtenBytes: used('bytes') / operations / pids.length,
     rssMb: pids.map((pid) => processUsage(pid).rssBytes / 1024 / 1024),
+    peakMb: peakMemoryMb(pids),
     otherCores: Math.max(0, (used('machineMs') - used('clusterMs') - used('loadMs')) / used('clockMs')),
   };
 }

@@ -7,7 +7,7 @@ import { print } from './print.js';
 import { QUIET } from './server-flags.js';
 import { shown } from './table.js';
 
-export interface Side extends Pick<TestClusterOptions, 'kind' | 'flags' | 'tls'> {
+export interface Side extends Pick<TestClusterOptions, 'kind' | 'command' | 'flags' | 'tls'> {
   /** As the comparison knows it. */
   readonly name: string;
 }
@@ -24,6 +24,9 @@ export interface PairsOptions {
 
 export type Shape = Omit<LoadShape, 'client'>;
 export type Work = (run: Run) => Promise<void>;
+
+/** The load that stores keys before a measurement. */
+export const FILL = { op: 'put', clients: 200, connections: 20 } as const;
 
 const AFTER_WARM_UP_MS = 300;
 
@@ -89,8 +92,7 @@ export class Run {
   }
 
   async fill(keys: number, valueBytes: number): Promise<void> {
-    const shape = { op: 'put', clients: 200, connections: 20, requests: keys, valueBytes } as const;
-    await this.load('puts before a load', shape);
+    await this.load('puts before a load', { ...FILL, requests: keys, valueBytes });
   }
 
   add(name: string, value: number, unit: string, better: Measure['better'] = 'less'): void {

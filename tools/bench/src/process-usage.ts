@@ -14,9 +14,19 @@ export interface ProcessUsage {
 }
 
 export function processUsage(pid: number): ProcessUsage {
+  return { cpuMs: cpuMsIn(`/proc/${pid}/stat`, OWN_TIME_FIELD), rssBytes: memoryKb(pid, 'VmRSS') * 1024 };
+}
+
+export const totalCpuMs = (pids: readonly number[]): number =>
+  pids.reduce((sum, pid) => sum + processUsage(pid).cpuMs, 0);
+
+/** The largest resident size that any of the processes has had since it began. */
+export const peakMemoryMb = (pids: readonly number[]): number =>
+  Math.max(...pids.map((pid) => memoryKb(pid, 'VmHWM'))) / 1024;
+
+function memoryKb(pid: number, field: 'VmRSS' | 'VmHWM'): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const rssKb = Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0);
-  return { cpuMs: cpuMsIn(`/proc/${pid}/stat`, OWN_TIME_FIELD), rssBytes: rssKb * 1024 };
+  return Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1] ?? 0);
 }
 
 /** In Node, this thread runs the event loop. */

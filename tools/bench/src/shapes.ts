@@ -7,7 +7,7 @@ import type { Run, Shape } from './pairs.js';
 export const SMALL_BYTES = 256;
 /** A typical object of Kubernetes. */
 const OBJECT_BYTES = 3072;
-const OBJECTS = { keys: 20_000, valueBytes: OBJECT_BYTES, connections: 10, watchers: 3 } as const;
+export const OBJECTS = { keys: 20_000, valueBytes: OBJECT_BYTES, connections: 10, watchers: 3 } as const;
 /** Reads are measured when the servers have finished writing what was put. */
 const REST_MS = 4000;
 
@@ -18,10 +18,15 @@ async function addSpeed(run: Run, name: string, shape: Shape): Promise<Measureme
   return result;
 }
 
-function addCosts(run: Run, name: string, { p50Ms, p99Ms, clusterCpuUs }: Measurement): void {
+function addLatencies(run: Run, name: string, { p50Ms, p99Ms }: Measurement): void {
   run.add(`${name}: p50`, p50Ms, 'ms');
   run.add(`${name}: p99`, p99Ms, 'ms');
-  run.add(`${name}: CPU`, clusterCpuUs, 'µs');
+}
+
+function addCosts(run: Run, name: string, result: Measurement): void {
+  addLatencies(run, name, result);
+  run.add(`${name}: CPU`, result.clusterCpuUs, 'µs');
+  run.add(`${name}: peak memory`, result.peakMb, 'MB');
 }
 
 export async function putsOfOne(run: Run): Promise<void> {
@@ -52,12 +57,18 @@ export async function updates(run: Run, name = 'compare and put of 3 kB, watched
   await addSpeed(run, name, { op: 'update', clients: 100, seconds: 15, compactSeconds: 7.5, ...OBJECTS });
 }
 
-/** Far below saturation, where nothing is batched. An operation is one of those writes and one get. */
-export async function ordinaryDay(run: Run): Promise<void> {
-  const name = 'ordinary day';
+/** The same between two compactions. */
+export async function uncompactedUpdates(run: Run): Promise<void> {
+  await run.fill(OBJECTS.keys, OBJECT_BYTES);
+  await addSpeed(run, 'compare and put, no compactions', { op: 'update', clients: 100, seconds: 8, ...OBJECTS });
+}
+
+/** Those writes far below saturation, beside as many gets. Measured in turns, so that no other side uses the disk. */
+export async function ordinaryLatencies(run: Run): Promise<void> {
+  const name = 'ordinary day, 200 writes a second';
   await run.fill(OBJECTS.keys, OBJECT_BYTES);
   const shape = { op: 'day', perSecond: 200, seconds: 30, compactSeconds: 15, ...OBJECTS } as const;
-  addCosts(run, name, await run.warmLoad(name, shape, { seconds: 45 }));
+  addLatencies(run, name, await run.warmLoad(name, shape, { seconds: 45 }));
 }
 
 /** Kubernetes' writes on a cluster with TLS and authentication, as the chart deploys it. */

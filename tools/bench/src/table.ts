@@ -10,7 +10,7 @@ export function tableOf(comparisons: readonly Comparison[]): string {
         name,
         shown(ours, unit),
         theirs === undefined ? '' : shown(theirs, unit),
-        ratio?.median.toFixed(2) ?? '',
+        ratio?.overall.toFixed(2) ?? '',
         ratio === null ? '' : `${ratio.lowest.toFixed(2)} to ${ratio.highest.toFixed(2)}`,
       ]),
     ...comparison

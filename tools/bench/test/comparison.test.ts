@@ -20,9 +20,22 @@ function line(name: string, better: Line['better'], ours: readonly number[], the
 test('ratios are those of runs that took turns, and their median counts', () => {
   expect(line('puts', 'more', [100, 50, 90], [100, 25, 30])).toMatchObject({
     ours: 90,
-    ratio: { median: 2, lowest: 1, highest: 3 },
+    ratio: { overall: 2, lowest: 1, highest: 3 },
   });
   expect(line('puts', 'more', [100], []).ratio).toBeNull();
+});
+
+test('spans count by their length, so that a single expensive one shows in the ratio', () => {
+  const comparison = new Comparison();
+  const cpu = { name: 'CPU', unit: '%', better: 'less' } as const;
+  const addSpan = (ours: number, theirs: number, spanMs: number): void => {
+    comparison.addSpan('understudy', cpu, ours, spanMs);
+    comparison.addSpan('etcd', cpu, theirs, spanMs);
+  };
+  addSpan(10, 10, 1000);
+  addSpan(10, 10, 1000);
+  addSpan(80, 20, 2000);
+  expect(comparison.lines()).toEqual([{ ...cpu, ours: 45, theirs: 15, ratio: { overall: 3, lowest: 1, highest: 4 } }]);
 });
 
 test('a line is worse if it differs by more than noise, in the direction that is bad', () => {

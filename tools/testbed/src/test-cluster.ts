@@ -23,6 +23,8 @@ export const SERVER_BIN =
 
 export interface TestClusterOptions {
   readonly kind?: ServerKind;
+  /** The words before a member's flags. Default: `etcd`, or this Node with `SERVER_BIN`. */
+  readonly command?: readonly [program: string, ...args: string[]];
   readonly voters?: number;
   /** Flags of every member, after the usual ones. */
   readonly flags?: readonly string[];
@@ -61,6 +63,7 @@ export interface MemberStatus {
 
 export class TestCluster {
   readonly kind: ServerKind;
+  readonly command: NonNullable<TestClusterOptions['command']>;
   readonly directory: string;
   /** Has signed the members' certificate; null without `tls`. */
   readonly ca: Authority | null;
@@ -101,8 +104,9 @@ export class TestCluster {
     return cluster;
   }
 
-  private constructor(kind: ServerKind, directory: string, { flags = [], linked, tls }: TestClusterOptions) {
+  private constructor(kind: ServerKind, directory: string, { command, flags = [], linked, tls }: TestClusterOptions) {
     this.kind = kind;
+    this.command = command ?? (kind === 'etcd' ? ['etcd'] : [process.execPath, SERVER_BIN]);
     this.directory = directory;
     this.ca = tls ? new Authority(directory) : null;
     this.#flags = this.ca === null ? flags : [...tlsFlags(this.ca), ...flags];
@@ -180,10 +184,8 @@ export class TestCluster {
       ...joining,
       ...this.#flags,
     ];
-    const process_ =
-      this.kind === 'etcd'
-        ? new ServerProcess('etcd', flags)
-        : new ServerProcess(process.execPath, [SERVER_BIN, ...flags]);
+    const [program, ...args] = this.command;
+    const process_ = new ServerProcess(program, [...args, ...flags]);
     const member = { name, clientUrl, tlsUrl, peerUrl, dataDir, process: process_ };
     this.members.push(member);
     this.#links?.know(name, () => ({ name, pid: process_.running ? process_.pid : null }));

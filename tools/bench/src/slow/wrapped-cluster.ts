@@ -1,6 +1,6 @@
 /** A cluster of three whose members run under another program, or behind proxies. */
 import { join } from 'node:path';
-import { freePorts, SERVER_BIN, ServerProcess, TestCluster, type TestClusterOptions } from '@understudy/testbed';
+import { freePorts, ServerProcess, TestCluster, type TestClusterOptions } from '@understudy/testbed';
 
 export interface Wrappers {
   /** The words before a member's command. */
@@ -19,7 +19,7 @@ export async function startWrapped(options: TestClusterOptions, { launcher, prox
     const dataDir = join(cluster.directory, name);
     const [program = '', ...args] = [
       ...(launcher?.(dataDir) ?? []),
-      ...(cluster.kind === 'etcd' ? ['etcd'] : [process.execPath, SERVER_BIN]),
+      ...cluster.command,
       `--name=${name}`,
       `--data-dir=${dataDir}`,
       `--listen-client-urls=${clientUrl}`,
