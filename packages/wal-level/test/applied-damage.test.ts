@@ -58,7 +58,7 @@ describe.each(ENGINES)('on %s', (engine) => {
     { damaged: [1, 3], applied: 7, first: 5 },
     { damaged: [6, 7], applied: 7, first: 8 },
     { damaged: [10], applied: 10, first: 11 },
-  ])('damage to $damaged is a compaction if $applied is applied', async ({ damaged, applied, first }) => {
+  ])('damage to $damaged is compacted away if $applied is applied', async ({ damaged, applied, first }) => {
     const directory = await logOf(engine, TEN);
     for (const index of damaged) await damage(directory, index);
     await expectCompacted(directory, applied, 1, batch(first, 10, 1));
@@ -74,14 +74,14 @@ describe.each(ENGINES)('on %s', (engine) => {
     expect(names(await readWholeLog(log))).toEqual(names(batch(4, 8, 1)));
   });
 
-  test('a state of another history excuses no damage', async () => {
+  test('a damaged log is refused if the applied entry has a different term in the log', async () => {
     const directory = await logOf(engine, [batch(1, 4, 1), batch(5, 6, 2), batch(7, 8, 2)]);
     await damage(directory, 2);
     await expect(openLog(directory, { applied: { index: 6, term: 1 } })).rejects.toMatchObject({ code: 'damaged' });
   });
 });
 
-test('damage in a table of LevelDB is a compaction', async () => {
+test('damage to applied entries in a LevelDB table is compacted away', async () => {
   const directory = await logOf('level', TEN);
   await close(await openLog(directory));
   await damage(directory, 3);
@@ -119,7 +119,7 @@ describe('entries that a lost write had overwritten', () => {
     expect(names(await readWholeLog(log))).toEqual(names(kept));
   });
 
-  test('are ruled out if the term goes on after the damage', async () => {
+  test('are ruled out if intact entries of the same term follow the damage', async () => {
     const directory = await logOf('segments', [...TEN, batch(11, 12, 2)]);
     await damage(directory, 8, 1, 'frame');
     expect((await openLog(directory, { applied: { index: 3, term: 1 }, recover: true })).lastIndex()).toBe(7);

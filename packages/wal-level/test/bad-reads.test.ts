@@ -32,7 +32,7 @@ function failingAt(read: number, store: LogStore): LogStore {
 }
 
 describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
-  test('a start at which any read fails ends with io, and takes it for no damage, also with recover', () => {
+  test('a failed read during open is an io error, not damage, even with recover', () => {
     const disk = newDisk();
     let process = new MemoryProcess(disk).open();
     process.append(appendOf(1, 600));

@@ -6,7 +6,7 @@ import { appendOf, entriesFrom, hardStateOf, snapshotAt, writeOf } from './memor
 
 const terms = (plan: BatchPlan) => plan.entries.map(({ index, term }) => [index, term]);
 
-test('writes that follow each other become one run', () => {
+test('consecutive writes are merged', () => {
   const plan = new BatchPlan(0, 4);
   plan.write(appendOf(5, 2));
   plan.write(appendOf(7, 1));
@@ -41,7 +41,7 @@ test('a snapshot drops what was planned before it and ends the install', () => {
   expect(plan.hardState?.commit).toBe(9);
 });
 
-test('a gap, an entry at or below the beginning, and a compaction of what is not durable stop the process', () => {
+test('a gap, an entry before the first index, and a compaction of entries that are not durable all throw', () => {
   expect(() => new BatchPlan(0, 4).write(appendOf(6, 1))).toThrow('entry 6 to append, but the log ends at 4');
   expect(() => new BatchPlan(3, 4).write(appendOf(3, 1))).toThrow('entry 3 to append, but the log begins after 3');
   expect(() => new BatchPlan(3, 4).write(writeOf({ snapshot: snapshotAt(2, 1) }))).toThrow('snapshot at 2');

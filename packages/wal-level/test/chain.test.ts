@@ -11,7 +11,7 @@ function link(type: number, length: number, index: number, term: number, crc: nu
   return chain.value();
 }
 
-test('a link changes with every field it takes in, also with the upper bits of index and term', () => {
+test('the chain hash depends on every field, including the high bits of index and term', () => {
   fc.assert(
     fc.property(
       fc.nat(255),
@@ -32,7 +32,7 @@ test('a link changes with every field it takes in, also with the upper bits of i
   );
 });
 
-test('a link depends on everything before it', () => {
+test('the chain hash depends on all earlier entries', () => {
   const chains = new Set<string>();
   for (let before = 0; before < 5000; before++) {
     const chain = link(0, 10, 9, 1, 1, link(0, 10, 8, 1, before));
@@ -41,7 +41,7 @@ test('a link depends on everything before it', () => {
   expect(chains.size).toBe(5000);
 });
 
-test('one changed bit changes about half of a link', () => {
+test('flipping one input bit changes about half the bits of the hash', () => {
   let changed = 0;
   const base = link(0, 300, 12, 3, 0x1234567);
   for (let bit = 0; bit < 32; bit++) {
@@ -53,7 +53,7 @@ test('one changed bit changes about half of a link', () => {
   expect(changed / 32).toBeLessThan(36);
 });
 
-test('a chain taken up again goes on as if it had not been put down', () => {
+test('a chain resumed from a saved value gives the same hashes', () => {
   const whole = new RollingChain(chainAfterSnapshot(41, 3));
   whole.extend(0, 1, 42, 3, 1);
   const again = new RollingChain(whole.value());
@@ -65,7 +65,7 @@ test('a chain taken up again goes on as if it had not been put down', () => {
 });
 
 // Written to disks: a change of the function would turn every log in the field into a damaged one.
-test('the function never changes', () => {
+test('the chain hash matches its recorded values', () => {
   const chain = new RollingChain(CHAIN_START);
   chain.extend(0, 0, 1, 1, 0);
   chain.extend(2, 300, 2 ** 33 + 5, 2 ** 40, 0xdeadbeef);

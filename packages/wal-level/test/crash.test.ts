@@ -89,7 +89,7 @@ describe.each(MEMORY_ENGINES)('a log on %s', (_name, makeDisk) => {
     fc.assert(crashProperty(makeDisk, true, false), { numRuns: 300 });
   });
 
-  test('survives power cuts at any step if it is paranoid', () => {
+  test('survives power cuts at any step with the paranoid option', () => {
     fc.assert(crashProperty(makeDisk, true, true), { numRuns: 150 });
   });
 
@@ -107,7 +107,7 @@ describe.each(MEMORY_ENGINES)('a log on %s', (_name, makeDisk) => {
   );
 });
 
-test('a batch that a crash kept before it was acknowledged is part of the log', () => {
+test('an unacknowledged batch that survived a crash is part of the log', () => {
   const disk = new MemoryDisk();
   const process = new MemoryProcess(disk).open();
   const work = { kind: 'append', count: 3, back: 0, size: 10 } as const;

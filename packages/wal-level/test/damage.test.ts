@@ -48,7 +48,7 @@ describe.each(ENGINES)('damage on disk, with %s', (engine) => {
     await expect(openLog(old)).rejects.toMatchObject({ code: 'damaged', damage: { what: 'lost-tail', index: 6 } });
   });
 
-  test('one missing high-water file is made up for; both are damage, and so is an emptied directory', async () => {
+  test('one missing high-water file is tolerated; two missing files or an emptied directory are damage', async () => {
     const directory = await closedLog(engine);
     for (const lost of ['high-water.0', 'high-water.1']) {
       await rm(join(directory, lost));
@@ -95,7 +95,7 @@ test('a database that LevelDB itself refuses is damage', async () => {
 describe.each(ENGINES)('identity, with %s', { tags: ['slow'] }, (engine) => {
   const openLog = openerOf(engine);
 
-  test('a new directory needs one, and a known one can be opened without', async () => {
+  test('is required for a new directory, and optional for an existing one', async () => {
     const directory = await temporaryDirectory();
     await expect(WalLevel.open({ directory })).rejects.toMatchObject({ code: 'identity-required' });
     const log = await openLog(directory);

@@ -91,7 +91,7 @@ test('a database that its owner has closed fails the log, and is refused', async
   await expect(WalLevel.open({ db })).rejects.toMatchObject({ name: 'WalError', code: 'closed' });
 });
 
-test('what does not go with a database is refused, and nothing is written', async () => {
+test('arguments that are incompatible with db are refused, and nothing is written', async () => {
   const db = await database();
   const refused = (message: string) => ({ code: 'invalid-argument', message: expect.stringContaining(message) });
   for (const options of [{ engine: 'segments' }, { convert: true }] as const) {

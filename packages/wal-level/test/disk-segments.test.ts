@@ -48,7 +48,7 @@ test('a file is closed once, after the last read, and no read begins after that'
   expect(events.sort()).toEqual(['close', 'first: read', 'second: closed', 'third: closed']);
 });
 
-test('a file that a large write has made longer is not kept for later', async () => {
+test('a segment file that grew for a large write is not reused', async () => {
   const options = { folder: await temporaryDirectory(), mark: '0'.repeat(16), spareBytes: 100, readOnly: false };
   const segments = new DiskSegments({ disk: systemDisk }, options);
   for (const segment of [1, 2]) await completed((done) => segments.make(segment, 100, done));
@@ -58,7 +58,7 @@ test('a file that a large write has made longer is not kept for later', async ()
   expect(await readdir(options.folder)).toEqual(['spare-1']);
 });
 
-test('a start writes again what it accepts of a write that failed', async () => {
+test('open rewrites the data that it accepts from a failed write', async () => {
   const directory = await temporaryDirectory();
   const written: [from: number, to: number][] = [];
   let fails = false;
@@ -89,7 +89,7 @@ const cancelledBytes = (): number =>
   Number(/cancelled_write_bytes: (\d+)/.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
 
 test.skipIf(process.platform !== 'linux')(
-  'what a start accepts of a killed process is on the disk before the log is used',
+  'open syncs the data that it accepts from a killed process before the log is used',
   async () => {
     const directory = await temporaryDirectory();
     let killed = false;

@@ -31,7 +31,7 @@ function diskWithStore(replace: (store: Store) => Partial<Store>): Disk {
 test.each<[string, WalEngine, number]>([
   ['twice the size of the segments', 'level', 0],
   ['one byte less than twice their size', 'segments', 1],
-])('with %s free, a move to LevelDB ends on %s', async (_room, engine, lacking) => {
+])('with %s free, a conversion to LevelDB leaves the log on %s', async (_room, engine, lacking) => {
   const directory = await smallLog('segments');
   const folder = join(directory, 'segments');
   const freeBytes = async (): Promise<number> => {
@@ -43,14 +43,14 @@ test.each<[string, WalEngine, number]>([
   expect(log.engine).toBe(engine);
 });
 
-test('a disk that does not know its free space is taken to have room', async () => {
+test('a disk that cannot report its free space is assumed to have enough', async () => {
   const directory = await smallLog('segments');
   const { freeBytes: _free, sizeOf: _size, reserve: _reserve, ...disk } = systemDisk;
   await using log = await WalLevel.open({ directory, disk }, TO_LEVEL);
   expect([log.engine, log.lastIndex()]).toEqual(['level', 5]);
 });
 
-test('a move copies no compacted entry, and the state record last', async () => {
+test('a conversion skips compacted entries, and copies the state record last', async () => {
   const directory = await smallLog('segments');
   const copied: number[][] = [];
   const disk = diskWithStore((store) => {
@@ -66,7 +66,7 @@ test('a move copies no compacted entry, and the state record last', async () => 
   expect(copied).toEqual([entryKey(4), entryKey(5), IDENTITY_KEY, STATE_KEY].map((key) => [...key]));
 });
 
-test('no segment stays open after a move to segments and the closing of the log', async () => {
+test('no segment file stays open after a log is converted to segments and closed', async () => {
   const directory = await smallLog('level');
   const files = { opened: 0, closed: 0 };
   const openFile: Disk['openLog'] = async (path, options) => {
@@ -117,7 +117,7 @@ test('a LevelDB that does not open is set aside under its lock, which is then re
   expect(steps).toEqual(['locked before', 'released after']);
 });
 
-test('it is not set aside if it has the only identity, and its error is the cause of the refusal', async () => {
+test('a LevelDB with the only copy of the identity is not set aside, and its error is the cause of the refusal', async () => {
   const directory = await smallLog('level');
   await writeFile(join(directory, 'log', 'CURRENT'), 'nonsense');
   await rm(join(directory, 'identity'));

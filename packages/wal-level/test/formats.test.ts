@@ -17,8 +17,8 @@ async function openAsFirstRelease(directory: string, { emptied }: { emptied: boo
   return WalLevel.open({ directory, store }, { recover: true });
 }
 
-describe('the release of format 1, started on segments,', () => {
-  test('stops', async () => {
+describe('a release that knows only format 1, started on segments,', () => {
+  test('refuses to open the log, and leaves it intact', async () => {
     const directory = await closedLog('segments');
     await expect(openAsFirstRelease(directory, { emptied: false })).rejects.toMatchObject({
       code: 'identity-conflict',
@@ -26,7 +26,7 @@ describe('the release of format 1, started on segments,', () => {
     expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
   });
 
-  test('loses nothing by the log that it begins, however often it starts', async () => {
+  test('loses no data by creating its own log, however often it starts', async () => {
     const directory = await closedLog('segments');
     for (const emptied of [true, false, false]) await close(await openAsFirstRelease(directory, { emptied }));
     expect(await inspectLog(directory)).toMatchObject({ verdict: 'clean', lastIndex: 120, recovery: null });
@@ -44,7 +44,7 @@ describe('the release of format 1, started on segments,', () => {
     expect(log.hardState).toEqual({ term: 4, vote: 0, commit: 117 });
   });
 
-  test('has the log once it has got further than the segments', async () => {
+  test('creates a log that supersedes the segments once it is ahead of them', async () => {
     const directory = await closedLog('segments');
     const older = await openAsFirstRelease(directory, { emptied: true });
     await append(older, appendOf(1, 121));

@@ -65,7 +65,7 @@ test('a durable write is done only after its sync, and schedules none', async ()
   await completed((closed) => file.close(closed));
 });
 
-test.skipIf(process.platform !== 'linux')('a sync that fails behind the scenes is reported', async () => {
+test.skipIf(process.platform !== 'linux')('a failed background sync is reported', async () => {
   const { scheduler, path, file } = await openFile();
   const reported = new Promise<Error>((resolve) => file.onFailure(resolve));
   await completed((done) => file.write(0, bytes, false, done));
@@ -77,7 +77,7 @@ test.skipIf(process.platform !== 'linux')('a sync that fails behind the scenes i
   expect(await reported).toMatchObject({ code: 'EBADF' });
 });
 
-test('a missing file is not made if its absence is a sign of damage, but with the first record', async () => {
+test('a missing file of an existing log is created by the first write, not by open', async () => {
   const { scheduler, path, file } = await openFile();
   await completed((done) => file.close(done));
   for (const slot of [0, 1] as const) await rm(highWaterPath(path, slot));

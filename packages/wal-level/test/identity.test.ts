@@ -24,7 +24,7 @@ test('an empty directory is refused without an identity', () => {
   expect(verdict).toMatchObject({ kind: 'refused', code: 'identity-required' });
 });
 
-test('two equal copies are taken, with or without an expectation', () => {
+test('two equal copies are accepted, with or without an expected identity', () => {
   for (const expected of [MEMBER, null]) {
     const verdict = judgeIdentity({ file: copy(3), record: copy(3), inUse: true, expected });
     expect(verdict).toEqual({ kind: 'known', identity: identity(3), restored: null });
@@ -51,7 +51,7 @@ test.each([
   expect(verdict).toEqual({ kind: 'known', identity: identity(2), restored });
 });
 
-test('no copy left beside a log is a lost identity, and the error has the fault of each', () => {
+test('a log with neither copy is refused as identity-lost, and the error describes both', () => {
   expect(judgeIdentity({ file: null, record: BROKEN, inUse: true, expected: MEMBER })).toEqual({
     kind: 'refused',
     code: 'identity-lost',
@@ -66,7 +66,7 @@ test('copies of different members or directories are a conflict', () => {
   }
 });
 
-test('the directory of another member or cluster is refused by both names', () => {
+test('the directory of another member or cluster is refused, and the error names both identities', () => {
   const verdict = judgeIdentity({ file: copy(2, 255), record: copy(2, 255), inUse: true, expected: MEMBER });
   expect(verdict).toEqual({
     kind: 'refused',
@@ -75,7 +75,7 @@ test('the directory of another member or cluster is refused by both names', () =
   });
 });
 
-test('a crash in the middle of a change of cluster leaves the older copy, which the younger one answers for', () => {
+test('after a crash during a change of cluster id, the newer copy of the identity wins', () => {
   const forced = { ...identity(4), clusterId: 99, formerClusterId: 7 };
   for (const [file, record] of [
     [copy(3), { ok: true, value: forced } as const],

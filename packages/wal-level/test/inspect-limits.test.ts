@@ -56,7 +56,7 @@ test('a first vote in the acknowledged term, given in a later batch, is no contr
   expect(verdict).toEqual({ kind: 'clean', state: STATE });
 });
 
-test.each<keyof Chain>(['hi', 'lo'])('a record whose link differs only in its half %s is not intact', (half) => {
+test.each<keyof Chain>(['hi', 'lo'])('a record whose chain hash differs only in its %s half is not intact', (half) => {
   const record = recordWith(new FixedChain({ ...LINK, [half]: LINK[half] ^ 1 }));
   expect(inspect(STATE, ACKNOWLEDGED, [entryKey(1), record])).toEqual({
     kind: 'damaged',
@@ -65,14 +65,14 @@ test.each<keyof Chain>(['hi', 'lo'])('a record whose link differs only in its ha
   });
 });
 
-test('a state record with another link than the last entry is named as the reason', () => {
+test('a chain hash mismatch between the state record and the last entry is reported as the reason', () => {
   const state = { ...STATE, last: { ...STATE.last, chain: CHAIN_START } };
   expect(inspect(state, ACKNOWLEDGED, [entryKey(1), RECORD])).toMatchObject({
     damage: { what: 'broken-chain', index: 1, detail: 'the state record ends in another chain' },
   });
 });
 
-test('a broken batch is not dropped if the acknowledged link is found at another index', () => {
+test('a broken batch is not dropped if the acknowledged chain hash is at another index', () => {
   const before = { ...ACKNOWLEDGED, counter: 8, chain: CHAIN_START };
   expect(inspect(STATE, { ...before, lastIndex: 0 }).kind).toBe('torn-tail-dropped');
   expect(inspect(STATE, { ...before, lastIndex: 1 }).kind).toBe('damaged');

@@ -246,7 +246,7 @@ describe('of two high-water slots', () => {
     expect(readHighWater(fileOf(null, HIGH_WATER))).toMatchObject({ slot: 1 });
   });
 
-  test('none is unreadable, and no file is absent', () => {
+  test('the record is unreadable if neither is intact, and absent if there is no file', () => {
     expect(readHighWater(fileOf(null, null))).toEqual({ kind: 'unreadable' });
     expect(readHighWater(new Uint8Array(0))).toEqual({ kind: 'unreadable' });
     expect(readHighWater(null)).toEqual({ kind: 'absent' });

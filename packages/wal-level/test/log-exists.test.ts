@@ -39,7 +39,7 @@ describe.each(['segments', 'level'] as const)('with the engine %s,', (engine) =>
     expect((await openAndClose(directory, { engine, identity })).engine).toBe(engine);
   });
 
-  it('a log exists without its identity file, and the check counts no boot', async () => {
+  it('a log exists without its identity file, and the check does not increase bootCount', async () => {
     const directory = await newDirectory();
     await openAndClose(directory, { engine, identity });
     await rm(join(directory, 'identity'));

@@ -45,7 +45,7 @@ describe('a batch', () => {
 });
 
 describe('a failure', () => {
-  test('of a batch ends each write once, with its cause, and is not reported as a sync', () => {
+  test('of a batch fails each write once, with its cause, and is not reported as a sync', () => {
     const { log, queue, devices, calls, syncedBytes, outcomes, note } = watchedLog({ maxBatchBytes: 2 * HALF_BATCH });
     devices.faults.set('batch', BROKEN);
     for (const index of [1, 2, 3]) log.append(halfBatchAt(index), note);

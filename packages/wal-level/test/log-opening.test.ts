@@ -104,7 +104,7 @@ test('a recovery keeps the entries before the damage, and forgets snapshot and i
   expect(reopened(...written(del(SNAPSHOT_KEY)), { recover: true }).log.pendingInstall).toBeNull();
 });
 
-test('a move to a new cluster ends the recovery, and the first cluster is remembered', () => {
+test('newClusterId ends the recovery, and the original cluster id is remembered', () => {
   const [disk, process] = written(del(entryKey(13)));
   const moved = reopened(disk, process, { recover: true, newClusterId: 8 });
   expect([moved.log.recovering, moved.log.lastIndex()]).toEqual([null, 12]);

@@ -70,7 +70,7 @@ test('an intact record of another history is found by the fetch', () => {
 });
 
 describe('compaction', () => {
-  test('moves the beginning, keeps the term before it, and deletes the records behind it', () => {
+  test('advances the first index, keeps the preceding term, and deletes the compacted records', () => {
     const { disk, process, log } = opened({ reclaimStepEntries: 16 });
     process.append(appendOf(1, 100));
     log.compact(70, () => {});
@@ -183,11 +183,11 @@ describe('a power cut that takes the last acknowledged batch from the store', ()
     return new MemoryProcess(new MemoryDisk(medium, disk.highWater)).open({ rebooted: true });
   }
 
-  test('is noticed by a paranoid log', () => {
+  test('is detected with the paranoid option', () => {
     expect(afterPowerCut(true).error).toMatchObject({ code: 'damaged', damage: { what: 'lost-tail', index: 6 } });
   });
 
-  test('is hidden from another while its high-water record lags', () => {
+  test('goes undetected without the paranoid option while the high-water record lags', () => {
     const { error, log } = afterPowerCut(false);
     expect([error, log.lastIndex()]).toEqual([null, 5]);
   });

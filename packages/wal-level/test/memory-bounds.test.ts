@@ -75,7 +75,7 @@ describe('the tail', () => {
     return tail;
   }
 
-  test('has room for as much as was truncated', () => {
+  test('regains the capacity of truncated entries', () => {
     const tail = filled();
     tail.truncateFrom(7);
     expect(tail.bytes).toBe(6 * ENTRY_BYTES);

@@ -89,7 +89,7 @@ describe('the read cache', () => {
     expect(cache.has(14) && !cache.has(15)).toBe(true);
   });
 
-  test('makes room by what was not used for longest, and never drops the newest run', () => {
+  test('evicts the least recently used run, but never the newest', () => {
     const cache = new ReadCache(25 * ENTRY_BYTES);
     cache.add(entriesFrom(10, 10));
     cache.add(entriesFrom(30, 10));

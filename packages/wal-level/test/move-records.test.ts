@@ -28,7 +28,7 @@ test('a start leaves a log in LevelDB where it is', async () => {
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
 });
 
-test('a log in LevelDB is moved whole, and LevelDB keeps one record', async () => {
+test('a log in LevelDB is converted completely, and LevelDB keeps one record', async () => {
   const directory = await closedLog('level');
   await close(await openLog(directory, CONVERT));
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
@@ -37,7 +37,7 @@ test('a log in LevelDB is moved whole, and LevelDB keeps one record', async () =
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
 });
 
-test('a log in segments is moved whole, and nothing of them is left', async () => {
+test('a log in segments is converted completely, and the segments are deleted', async () => {
   const directory = await closedLog('segments');
   const log = await openLog(directory, TO_LEVEL);
   expect([log.engine, log.format]).toEqual(['level', 1]);
@@ -46,7 +46,7 @@ test('a log in segments is moved whole, and nothing of them is left', async () =
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
 });
 
-test('a start deletes segments that a move to LevelDB has left, so that no later damage makes them the log', async () => {
+test('open deletes segments left by a conversion to LevelDB, so they are never mistaken for the log', async () => {
   const directory = await closedLog('segments');
   const kept = await temporaryDirectory();
   await cp(join(directory, 'segments'), kept, { recursive: true });
@@ -56,7 +56,7 @@ test('a start deletes segments that a move to LevelDB has left, so that no later
   expect(await readdir(directory)).not.toContain('segments');
 });
 
-test('if the disk has no room for a copy in LevelDB, the log goes on in segments', async () => {
+test('without disk space for a conversion, the log stays in segments', async () => {
   const directory = await closedLog('segments');
   const log = await WalLevel.open({ directory, disk: { ...systemDisk, freeBytes: async () => 300_000 } }, TO_LEVEL);
   await append(log, appendOf(121, 1));
@@ -64,7 +64,7 @@ test('if the disk has no room for a copy in LevelDB, the log goes on in segments
   expect([log.engine, await recordsInLevel(directory)]).toEqual(['segments', 1]);
 });
 
-test.each(ENGINES)('snapshot and announced install are moved to %s too', async (engine) => {
+test.each(ENGINES)('a conversion to %s keeps the snapshot and the pending install', async (engine) => {
   const directory = await temporaryDirectory();
   const first = await openLog(directory, { engine: engine === 'level' ? 'segments' : 'level' });
   await append(first, writeOf({ snapshot: snapshotAt(500, 3) }));
@@ -118,7 +118,9 @@ function endingDisk(changes: number): Disk {
   return disk;
 }
 
-test('a move that ends anywhere is done again, and loses nothing', { tags: 'campaign' }, async () => {
+test('a conversion that is interrupted at any step loses nothing, and can be retried', {
+  tags: 'campaign',
+}, async () => {
   const former = await closedLog('level');
   let finished = false;
   for (let changes = 0; !finished; changes += 1) {
@@ -139,7 +141,7 @@ test('a move that ends anywhere is done again, and loses nothing', { tags: 'camp
   }
 });
 
-test('a start that ends before the room of a moved log is given back leaves that to the next one', async () => {
+test('if open is interrupted before it frees the space of a converted log, the next open frees it', async () => {
   const directory = await closedLog('level');
   let calls = 0;
   const openStore: Disk['openStore'] = async (path, options) => {
@@ -160,7 +162,7 @@ test('a start that ends before the room of a moved log is given back leaves that
   expect(await recordsInLevel(directory)).toBe(1);
 });
 
-test('if the disk has no room for a move, the log goes on in LevelDB, and can be moved later', async () => {
+test('without disk space for a conversion, the log stays in LevelDB, and can be converted later', async () => {
   const directory = await closedLog('level');
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   const openLogFile: Disk['openLog'] = async (path, options) => {

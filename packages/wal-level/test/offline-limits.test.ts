@@ -32,7 +32,7 @@ test('a broken batch that was never acknowledged is no damage, and the report en
   expect(await inspectLog(directory)).toMatchObject({ verdict: 'torn-tail-dropped', damage: null, lastIndex: 3 });
 });
 
-test('a log that is recovering is clean, and its report has what it misses', async () => {
+test('a recovering log is reported as clean, with its recovery state', async () => {
   const directory = await logOf();
   await rm(join(directory, 'log'), { recursive: true });
   await close(await openLog(directory, { recover: true }));

@@ -111,7 +111,7 @@ describe.each(ENGINES)('the report of a log with %s', (engine) => {
     expect((await openLog(directory)).bootCount).toBe(2);
   });
 
-  test('has the snapshot and the announced install', async () => {
+  test('includes the snapshot and the pending install', async () => {
     const directory = await temporaryDirectory();
     const log = await openLog(directory, { engine });
     await append(log, writeOf({ snapshot: snapshotAt(500, 3) }));
@@ -126,13 +126,13 @@ describe.each(ENGINES)('the report of a log with %s', (engine) => {
     });
   });
 
-  test('is made of a copy without the lock file too, and makes none', async () => {
+  test('needs no lock file, and creates none', async () => {
     const image = await imageOf(await smallLog(engine));
     expect(await inspectLog(image)).toMatchObject({ verdict: 'clean', lastIndex: 5 });
     expect(await readdir(join(image, 'log'))).not.toContain('LOCK');
   });
 
-  test('of a lost end foretells what a start refuses, and what a recovery keeps', async () => {
+  test('predicts, for a lost tail, the error of open and the entries that a recovery keeps', async () => {
     const directory = await smallLog(engine);
     await cutLog(directory, engine, 10);
     const report = await inspectLog(directory);
@@ -148,7 +148,7 @@ describe.each(ENGINES)('the report of a log with %s', (engine) => {
     expect((await openLog(directory, { recover: true })).lastIndex()).toBe(3);
   });
 
-  test('of lost records has the promise that the high-water record proves', async () => {
+  test('takes term and vote from the high-water record if all records are lost', async () => {
     const directory = await smallLog(engine);
     await rm(recordsFolder(directory, engine), { recursive: true });
     expect(await inspectLog(directory)).toMatchObject({
@@ -160,7 +160,7 @@ describe.each(ENGINES)('the report of a log with %s', (engine) => {
     });
   });
 
-  test('of which only the identity is left is damaged, not new', async () => {
+  test('says damaged, not new, if only the identity is left', async () => {
     const directory = await smallLog(engine);
     await rm(recordsFolder(directory, engine), { recursive: true });
     await remove(directory, 'high-water.0', 'high-water.1');
@@ -220,7 +220,7 @@ describe('a LevelDB that does not open', () => {
   });
 });
 
-test('segments that a move has left beside a log in LevelDB are not taken for the log', async () => {
+test('segments left by a conversion to LevelDB are not mistaken for the log', async () => {
   const directory = await temporaryDirectory();
   const log = await openLog(directory);
   await append(log, appendOf(1, 2));

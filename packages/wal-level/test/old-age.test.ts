@@ -40,7 +40,7 @@ test.for([2 ** 21, 2 ** 31, 2 ** 32, 10 ** 10, 10 ** 15])(
   },
 );
 
-test('a segment that no other can follow fails the log while its file can still be read', () => {
+test('if no new segment can be created, the log fails before the current one grows too large to read', () => {
   const noFiles = new Error('EMFILE');
   const device = new MemorySegments(new SegmentMedium(new Uint8Array(8)));
   device.make = (_segment, _bytes, done) => done(noFiles);

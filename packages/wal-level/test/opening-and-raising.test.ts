@@ -16,8 +16,8 @@ async function database(): Promise<Level> {
   return db;
 }
 
-describe('the opening', () => {
-  test('takes an undefined db for none', async () => {
+describe('WalLevel.open', () => {
+  test('treats db: undefined as no database', async () => {
     const deps = { directory: await temporaryDirectory(), db: undefined };
     await using log = await WalLevel.open(deps, NEW);
     expect([log.engine, log.format]).toEqual(['level', 1]);
@@ -30,7 +30,7 @@ describe('the opening', () => {
     });
   });
 
-  test.each(['makeFolder', 'write'])('names the directory and gives the db back if "%s" fails', async (call) => {
+  test.each(['makeFolder', 'write'])('names the directory and releases the db if "%s" fails', async (call) => {
     const deps = { db: await database(), directory: join(await temporaryDirectory(), 'witnesses') };
     await expect(WalLevel.open({ ...deps, disk: { ...systemDisk, [call]: failing } }, NEW)).rejects.toMatchObject({
       code: 'io',
@@ -65,7 +65,7 @@ describe('raising the format', () => {
     return { log, steps };
   }
 
-  test('takes calls in turn, does each step once, and goes from 3 to 4 by one rename', async () => {
+  test('serializes calls, does each step once, and goes from 3 to 4 by one rename', async () => {
     const { log, steps } = await watchedLog();
     await Promise.all([3, 3, 4, 4].map((to) => log.raiseFormat(to)));
     await close(log);
@@ -78,7 +78,7 @@ describe('raising the format', () => {
     ]);
   });
 
-  test('to an unknown one is refused with those that are known', async () => {
+  test('to an unknown one is refused, and the error names the valid range', async () => {
     const log = await openLog(await temporaryDirectory());
     await expect(log.raiseFormat(2)).rejects.toThrow('a format is raised to a number from 3 to 5, not to 2');
   });

@@ -81,7 +81,7 @@ describe('a snapshot', () => {
     expect([log.snapshot, readWhole(process)]).toEqual([snapshotAt(index, 2), entriesFrom(index + 1, 2, 2)]);
   });
 
-  test('that is announced, with the longest hash, stays so when entries follow and after a start', () => {
+  test('install with the longest allowed hash stays pending across appends and a restart', () => {
     const disk = new MemoryDisk();
     const process = filled(disk);
     const intent = { ...snapshotAt(200, 1), hash: 'a'.repeat(MAX_HASH_BYTES) };
@@ -121,7 +121,7 @@ describe('a compaction', () => {
   });
 });
 
-test('no append is waiting while a commit index alone is acknowledged', () => {
+test('appendAgeMs is 0 for a write of only the commit index', () => {
   const process = filled();
   const { log, queue } = process;
   const ages: number[] = [];

@@ -82,7 +82,9 @@ describe.each(ENGINES)('a power cut at any step, with %s,', (engine) => {
     });
   });
 
-  test('of a conversion to it leaves the whole log, which can be converted again', { tags: 'campaign' }, async () => {
+  test('during a conversion to that engine leaves the whole log, which can be converted again', {
+    tags: 'campaign',
+  }, async () => {
     const convert = { engine, convert: true };
     const before = await filled(engine === 'level' ? 'segments' : 'level');
     const engines = new Set<WalEngine>();

@@ -31,12 +31,12 @@ test.each<[string, Written, Written, number, [term: number, vote: number, proven
   ['the state is older than the only slot, with a later term', [8, 4, 6], [9, 3, 5], 1, [4, 6, false]],
   ['the same batch has two votes', [9, 3, 6], [9, 3, 5], 2, [3, 6, false]],
   ['a newer state has an earlier term', [10, 2, 5], [9, 3, 5], 2, [3, 5, false]],
-])('term, vote and proof if %s', (_name, state, acknowledged, slots, expected) => {
+])('recovery derives term, vote and voteProven if %s', (_name, state, acknowledged, slots, expected) => {
   const { hardState, recovery } = recover(stateOf(state), acknowledged, slots);
   expect([hardState.term, hardState.vote, recovery?.voteProven]).toEqual(expected);
 });
 
-test.each([true, false])('a second damage keeps the proof of the first, which was %s', (voteProven) => {
+test.each([true, false])('a second recovery keeps voteProven: %s from the first', (voteProven) => {
   const recovery = { highWaterIndex: 20, highWaterTerm: 7, voteProven };
   expect(recover({ ...stateOf([9, 3, 5]), recovery }, [9, 3, 5], 2).recovery).toEqual(recovery);
 });
@@ -58,7 +58,7 @@ test.each([
   [true, true, true],
   [true, false, false],
   [false, true, false],
-])('a recovery with the proof %s, after one with %s, has %s', (now, earlier, expected) => {
+])('voteProven %s, combined with an earlier %s, gives %s', (now, earlier, expected) => {
   const of = (voteProven: boolean) => ({ highWaterIndex: 9, highWaterTerm: 2, voteProven });
   expect(weaker(of(now), earlier === null ? null : of(earlier))).toEqual(of(expected));
 });

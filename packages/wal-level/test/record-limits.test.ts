@@ -59,7 +59,7 @@ describe('a record about a snapshot', () => {
   const BODY = encodeInstall(INTENT).subarray(RECORD_HEADER_BYTES);
   const withBody = (body: Uint8Array) => decodeInstall(frameRecord(RecordKind.Install, body));
 
-  test.each([true, false])('comes back with autoLeave %s', (autoLeave) => {
+  test.each([true, false])('round-trips with autoLeave %s', (autoLeave) => {
     const meta = { index: 9, term: 2, confState: { ...INTENT.confState, autoLeave } };
     expect(decodeSnapshot(encodeSnapshot(meta))).toEqual({ ok: true, value: meta });
   });

@@ -63,7 +63,7 @@ const KINDS: Record<
 
 for (const [name, { bytes, decode, value }] of Object.entries(KINDS)) {
   describe(`a record of kind ${name}`, () => {
-    test('comes back as it was written', () => {
+    test('round-trips', () => {
       const read = decode(bytes);
       expect(read.ok).toBe(true);
       if (read.ok && value !== undefined) expect(read.value).toEqual(value);
@@ -89,7 +89,7 @@ for (const [name, { bytes, decode, value }] of Object.entries(KINDS)) {
   });
 }
 
-test('an entry of any size, type, term and index comes back whole', () => {
+test('an entry of any size, type, term and index round-trips', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), fc.nat(255), NUMBER, NUMBER, (data, type, term, index) => {
       const entry = { term, index, type: type as EntryType, data };
@@ -119,7 +119,7 @@ test('a state whose numbers contradict each other is refused', () => {
   expect(decodeState(encodeState({ ...STATE, hardState }))).toEqual({ ok: false, reason: 'field' });
 });
 
-test('keys keep the order of indexes up to 2^53 and give them back', () => {
+test('entry keys sort by index and round-trip, up to 2^53', () => {
   fc.assert(
     fc.property(NUMBER, NUMBER, (a, b) => {
       expect(indexOfKey(entryKey(a))).toBe(a);

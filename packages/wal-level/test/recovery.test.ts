@@ -129,7 +129,7 @@ describe('a log in a damaged LevelDB, opened to recover', () => {
   });
 });
 
-test('a log that others have found too old recovers from now on, and a weaker proof stays the weaker one', async () => {
+test('beginRecovery is durable, and a second call cannot make an unproven vote proven', async () => {
   const directory = await closedLog('segments');
   const log = await openLog(directory);
   const told = { reason: 'the state is at 130', highWaterIndex: 130, highWaterTerm: 2, voteProven: false };
@@ -149,7 +149,7 @@ test('a closed log can be closed again', async () => {
   await close(log);
 });
 
-test('a vote is in the high-water record on disk before it is acknowledged: a power cut and a lost log leave it', () => {
+test('an acknowledged vote survives a power cut and the loss of the log, in the high-water record', () => {
   const disk = new MemoryDisk();
   const process = new MemoryProcess(disk).open();
   process.append(appendOf(1, 5));

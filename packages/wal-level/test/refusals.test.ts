@@ -56,7 +56,7 @@ test.each([
   ['12x', 'another process'],
   [null, 'another process'],
   [systemError('EACCES'), 'another process'],
-])('by the note %j, the holder of the lock is %s', async (note, holder) => {
+])('if the opened-by file contains %j, the lock holder is reported as %s', async (note, holder) => {
   const read: Disk['read'] = async () => {
     if (note instanceof Error) throw note;
     return note === null ? null : Buffer.from(note);
@@ -94,7 +94,7 @@ describe('a LevelDB that does not open', () => {
     });
   });
 
-  test('is not set aside by a recovery if the reason is no damage', async () => {
+  test('is not set aside by a recovery unless the cause is damage', async () => {
     const directory = await usedDirectory();
     const disk = { ...systemDisk, openStore: () => Promise.reject(new StoreError('io', 'no')) };
     await expect(WalLevel.open({ directory, disk }, { recover: true })).rejects.toMatchObject({
@@ -105,7 +105,7 @@ describe('a LevelDB that does not open', () => {
   });
 });
 
-test('a move that fails for another reason than room fails the start', async () => {
+test('open fails if a conversion fails for any reason but a full disk', async () => {
   const directory = await usedDirectory();
   const disk = { ...systemDisk, openLog: () => Promise.reject(systemError('EIO')) };
   await expect(WalLevel.open({ directory, disk }, { convert: true })).rejects.toMatchObject({ code: 'io' });
@@ -120,7 +120,7 @@ test('an identity that cannot be read at the moment is not taken for a lost one'
 });
 
 describe('the format', () => {
-  test('is told by a name of just that form, with any number of digits', async () => {
+  test('is read only from a file named format-N, with any number of digits', async () => {
     const directory = await temporaryDirectory();
     const log = await openLog(directory);
     await log.raiseFormat();
@@ -142,7 +142,7 @@ describe('the format', () => {
     expect((await openLog(directory)).format).toBe(1);
   });
 
-  test('stays if the disk is full', async () => {
+  test('is left unchanged by raiseFormat on a full disk', async () => {
     const directory = await usedDirectory();
     const makeFolder: Disk['makeFolder'] = (path) =>
       path.endsWith('identity.new') ? Promise.reject(systemError('ENOSPC')) : systemDisk.makeFolder(path);

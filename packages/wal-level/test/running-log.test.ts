@@ -91,7 +91,7 @@ describe('a write', () => {
     expect(log.pendingInstall).toBeNull();
   });
 
-  test('of entries keeps an announced install, and its abandonment is durable', () => {
+  test('of entries keeps a pending install, and abandonInstall is durable', () => {
     const disk = new MemoryDisk();
     const first = filled(disk);
     const intent = { ...snapshotAt(500, 1), hash: 'beef' };
@@ -125,7 +125,7 @@ describe('a write', () => {
     expect(process.log.statistics().lastSyncMs).toBe(7);
   });
 
-  test('is not made for what changes nothing', () => {
+  test('is skipped if it changes nothing', () => {
     const process = filled();
     expect(outcomeOf(process, (done) => process.log.endRecovery(done))).toBeNull();
     process.append(writeOf({ hardState: hardStateOf(1, 0, 0), mustSync: false }));
@@ -144,7 +144,7 @@ describe('a write', () => {
 });
 
 describe('a fetch', () => {
-  test('brings a long range whole, and no more bytes than asked for', () => {
+  test('reads a long range completely, within the byte limit', () => {
     const process = filled();
     fetch(process, 1, 301);
     expect(process.log.entries(1, 301, ALL)).toHaveLength(300);
@@ -201,7 +201,7 @@ describe('a fetch', () => {
     ['compacted', (process) => compact(process, 20)],
     ['replaced', (process) => process.append(appendOf(3, 1, 2))],
     ['being replaced', ({ log, queue }) => [log.append(appendOf(3, 1, 2), ignore), queue.step()]],
-  ])('does not take it for damage if its entries are gone since they are %s', (_name, meanwhile) => {
+  ])('reports no damage for entries that are gone because they are %s', (_name, meanwhile) => {
     const process = filled();
     const reads: (() => void)[] = [];
     const outcomes: (Error | null)[] = [];

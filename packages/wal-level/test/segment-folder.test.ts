@@ -76,7 +76,7 @@ describe('entries', () => {
   });
 });
 
-describe('the opening', () => {
+describe('opening segments', () => {
   test.each([
     [MARK, OTHER_MARK],
     [OTHER_MARK, MARK],
@@ -162,7 +162,7 @@ describe('files of segments', () => {
     expect((await readdir(folder)).sort()).toEqual(Array.from({ length: kept }, (_, at) => `spare-${at + 1}`).sort());
   });
 
-  test('are made of a spare of the same size, and never of another file', async () => {
+  test('reuse a spare file of the same size, and no other file', async () => {
     const { folder, files, make } = await filesOn(systemDisk);
     const names = ['notes.txt', 'spare-1', 'spare-1.copy'];
     for (const name of names) await writeFile(join(folder, name), name.padEnd(100));

@@ -30,7 +30,7 @@ describe('the next segment', () => {
     expect([device.calls, sequence.idle]).toEqual([['make 3 of 200'], false]);
   });
 
-  test('is tried again, small, a quarter of a small one after a failure; the one after it grows again', () => {
+  test('is retried at the minimum size after a failed allocation; the one after it grows again', () => {
     const { device, sequence } = sequenceOf({});
     sequence.advance(80);
     device.end('make 2 of 200', new Error('full'));

@@ -39,7 +39,7 @@ function newStore() {
   };
 }
 
-describe('a record besides the entries', () => {
+describe('a record other than an entry', () => {
   test('is written again once its segment has no entry, and the segment is removed', async () => {
     const { device, write, clear, places } = newStore();
     await write(1, put(STATE_KEY), put(SNAPSHOT_KEY), put(entryKey(1), 600));

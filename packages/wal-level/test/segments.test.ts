@@ -138,7 +138,7 @@ describe('the files of a log', () => {
     );
   });
 
-  test('have room for a write that is larger than a segment', async () => {
+  test('can hold a write that is larger than a segment', async () => {
     const directory = await temporaryDirectory();
     const log = await openLog(directory);
     const large = entriesFrom(1, 3, 1, 3 * 1024 * 1024);
@@ -148,7 +148,7 @@ describe('the files of a log', () => {
     expect((await readWholeLog(await openLog(directory))).length).toBe(4);
   });
 
-  test('may have others beside them', async () => {
+  test('may share their folder with unrelated files', async () => {
     const directory = await closedLog('segments');
     await writeFile(join(directory, 'segments', 'notes.txt'), 'of someone else');
     const log = await openLog(directory);
@@ -166,7 +166,7 @@ describe('the files of a log', () => {
     });
   });
 
-  test('that the disk has no room for are an error with code full, and so is a write', async () => {
+  test('fail to be created or written on a full disk, with code full', async () => {
     const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
     const directory = await temporaryDirectory();
     const disk = { ...systemDisk, allocate: () => Promise.reject(full) };
@@ -194,7 +194,7 @@ describe('the files of a log', () => {
   });
 });
 
-test('if there is no room for a large segment, the next one is small', () => {
+test('without disk space for a large segment, the next one is small', () => {
   const sizes = { firstBytes: 100, maxBytes: 800 };
   const made: number[] = [];
   const device = new MemorySegments(new SegmentMedium(new Uint8Array(8)));

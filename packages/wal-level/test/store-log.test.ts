@@ -35,7 +35,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
   });
 
   describe('group commit', () => {
-    test('what is appended in one turn is one batch', () => {
+    test('appends of the same tick form one batch', () => {
       const { process, log } = opened();
       const order: number[] = [];
       for (let i = 0; i < 10; i++) log.append(appendOf(i + 1, 1), () => order.push(i));
@@ -44,7 +44,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       expect(log.statistics()).toMatchObject({ batches: 1, writes: 10, entries: 10 });
     });
 
-    test('what is appended while a batch syncs is the next batch, and is not shown before', () => {
+    test('appends during a sync form the next batch, and are not readable before it', () => {
       const { process, log } = opened();
       log.append(appendOf(1, 2), () => {});
       process.queue.step();
@@ -55,7 +55,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       expect([log.lastIndex(), log.statistics().batches]).toEqual([7, 2]);
     });
 
-    test('what callbacks append goes together', () => {
+    test('appends from callbacks share a batch', () => {
       const { process, log } = opened();
       for (let i = 0; i < 3; i++) {
         log.append(appendOf(i + 1, 1), () => log.append(appendOf(i + 4, 1), () => {}));
@@ -84,7 +84,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
   });
 
   describe('a write that needs no sync', () => {
-    test('is acknowledged without a batch, and shown', () => {
+    test('is acknowledged and visible without a batch', () => {
       const { process, log } = opened();
       process.append(appendOf(1, 3));
       expect(process.append(writeOf({ hardState: hardStateOf(0, 0, 2), mustSync: false }))).toBeNull();
@@ -101,7 +101,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       expect(order).toEqual(['entries', 'commit']);
     });
 
-    test('rides with the next batch, or is written at close', () => {
+    test('is written with the next batch, or at close', () => {
       const { disk, process, log } = opened();
       process.append(appendOf(1, 3));
       process.append(writeOf({ hardState: hardStateOf(0, 0, 2), mustSync: false }));
@@ -143,7 +143,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
   });
 
   describe('memory', () => {
-    test('older entries are pending until fetched, and terms are known without', () => {
+    test('older entries are pending until fetched, but their terms need no fetch', () => {
       const { process, log } = opened({ tailBytes: 64 * 1024 });
       for (let first = 1; first < 2000; first += 100)
         process.append(writeOf({ entries: entriesFrom(first, 100, 1, 100) }));
@@ -166,7 +166,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       expect(log.entries(12, 1000, 150)).toEqual([entryAt(12, 1, 100)]);
     });
 
-    test('many readers of a log far larger than the memory for it fetch hardly an entry twice', () => {
+    test('many readers of a log far larger than the cache rarely fetch an entry twice', () => {
       const own = new MemoryProcess(newDisk()).open({ tailBytes: 64 * 1024, readCacheBytes: 64 * 1024 });
       for (let first = 1; first <= 4000; first += 500) {
         own.log.append(writeOf({ entries: entriesFrom(first, 500, 1, 200) }), () => {});
@@ -221,7 +221,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       expect(reopened(disk, second).log.lastIndex()).toBe(11);
     });
 
-    test('of what is compacted already is done without a batch; beyond the log it stops the process', () => {
+    test('of compacted entries writes no batch, and one beyond the log throws', () => {
       const { process, log } = opened();
       process.append(appendOf(1, 10));
       log.compact(5, () => {});
@@ -267,7 +267,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       expect([second.loaded?.verdict, second.log.firstIndex(), second.log.lastIndex()]).toEqual(['clean', 13, 12]);
     });
 
-    test('that was announced and abandoned leaves nothing', () => {
+    test('install that was begun and abandoned leaves nothing behind', () => {
       const { disk, process, log } = opened();
       log.beginInstall(intent, () => {});
       log.abandonInstall(() => {});
@@ -301,7 +301,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       };
     }
 
-    test('fails everything that waits and everything after it, and shows nothing of it', () => {
+    test('fails all queued and later writes, and none of them becomes visible', () => {
       const { process, log, break: breakDisk } = failing();
       process.append(appendOf(1, 2));
       breakDisk();
@@ -363,7 +363,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
     });
   });
 
-  test('the age of the oldest unfinished append grows until it is done, and commits alone have none', () => {
+  test('appendAgeMs grows until the oldest append is done, and ignores writes of only the commit index', () => {
     const { process, log } = opened();
     expect(log.appendAgeMs()).toBe(0);
     log.append(writeOf({ hardState: hardStateOf(0, 0, 0), mustSync: false }), () => {});
@@ -395,7 +395,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
     expect([second.log.term(base + 2), second.log.term(base + 1001)]).toEqual([2 ** 40, 2 ** 40 + 1]);
   });
 
-  test('entries that do not follow stop the process', () => {
+  test('appending entries that are not contiguous throws', () => {
     const { process, log } = opened();
     process.append(appendOf(1, 3));
     expect(() => log.append(appendOf(5, 1), () => {})).toThrow('entry 5 to append, but the log ends at 3');

@@ -59,14 +59,14 @@ async function writeToLevel(directory: string, write: StoreWrite): Promise<void>
 
 const outline = (log: WalLevel) => [log.engine, log.verdict, log.lastIndex(), log.hardState];
 
-describe('segments that stay the log beside a recovering one', () => {
-  test('take over a vote that it has given in their term', async () => {
+describe('segments that take precedence over a recovering log in LevelDB', () => {
+  test('adopt a vote that the other log cast in the same term', async () => {
     const directory = await inSegments();
     await runFirstRelease(directory, hardStateOf(2, 6, 0));
     expect(outline(await openLog(directory))).toEqual(['segments', 'clean', 5, hardStateOf(2, 6, 3)]);
   });
 
-  test('keep their own vote if it has given none in their term', async () => {
+  test('keep their vote if the other log cast none in the same term', async () => {
     const directory = await inSegments();
     const log = await openLog(directory);
     const before = await imageOf(directory);
@@ -97,7 +97,7 @@ describe('segments that stay the log beside a recovering one', () => {
     expect(outline(await openLog(directory))).toEqual(['segments', 'clean', 5, hardStateOf(4, 6, 3)]);
   });
 
-  test('take over its vote if both have written the same number of batches', async () => {
+  test('adopt the vote of the other log if both have written the same number of batches', async () => {
     const directory = await inSegments();
     await runFirstRelease(directory);
     const before = await imageOf(directory);

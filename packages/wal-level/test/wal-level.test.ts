@@ -131,7 +131,9 @@ describe.each(HOMES)('a log in %s', (home) => {
     await expect.poll(() => log.statistics().unreclaimedEntries).toBe(0);
   });
 
-  test('paranoid or not, random work leaves what the model has, across restarts', { tags: 'campaign' }, async () => {
+  test('random operations match the model across restarts, with and without paranoid', {
+    tags: 'campaign',
+  }, async () => {
     const lives = fc.array(fc.array(someWork, { minLength: 1, maxLength: 25 }), { minLength: 1, maxLength: 4 });
     const options = { tailBytes: 64 * 1024, readCacheBytes: 64 * 1024, reclaimStepEntries: 16 };
     await fc.assert(

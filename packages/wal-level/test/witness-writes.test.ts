@@ -28,7 +28,7 @@ function watched(store: Store, notes: string[]): Store {
   return Object.assign(store, { batch: noting });
 }
 
-test('of the files beside the records, only the note of the holder is written without a sync', async () => {
+test('of the metadata files, only opened-by is written without a sync', async () => {
   const synced: Record<string, boolean> = {};
   const write: Disk['write'] = (path, bytes, options) => {
     synced[basename(path)] = options.sync;
@@ -50,7 +50,7 @@ test('of the files beside the records, only the note of the holder is written wi
 test.each([
   ['level', 'segments', ['synced del of state', 'synced batch']],
   ['segments', 'level', ['synced batch', 'synced put of state']],
-] as const)('a move from %s to %s ends with synced batches in LevelDB', async (from, engine, last) => {
+] as const)('a conversion from %s to %s ends with synced batches in LevelDB', async (from, engine, last) => {
   const directory = await temporaryDirectory();
   const log = await openLog(directory, { engine: from });
   await append(log, appendOf(1, 3));
@@ -87,7 +87,7 @@ describe('the high-water files', () => {
   test.each([
     ['synced', failing({ sync: (done) => done(FAILURE) })],
     ['closed', failing({ close: (done) => done(FAILURE) })],
-  ])('end their closing once, with the error, if they cannot be %s', async (_, change) => {
+  ])('call back once from close, with the error, if they cannot be %s', async (_, change) => {
     const file = await openWith(change);
     for (const slot of [0, 1] as const) await completed((done) => file.write(slot, BYTES, false, done));
     const outcomes: (Error | null)[] = [];
@@ -134,19 +134,19 @@ describe('in a database', () => {
   });
 });
 
-describe('a walk over records', () => {
+describe('iterating over records', () => {
   async function storeOfOne(): Promise<Store> {
     const store = new MemoryStore();
     await completed((done) => store.batch([{ type: 'put', key: BYTES, value: BYTES }], { sync: true }, done));
     return store;
   }
 
-  test('ends with the error of a visit', async () => {
+  test('stops with the error of the visitor', async () => {
     const store = await storeOfOne();
     await expect(completed((done) => visitRange(store, {}, (_, next) => next(FAILURE), done))).rejects.toBe(FAILURE);
   });
 
-  test('is spared if the next batch makes a clear durable', async () => {
+  test('is skipped by clearDurably if the next batch makes a clear durable', async () => {
     const notes: string[] = [];
     const store: LogStore = Object.assign(watched(await storeOfOne(), notes), { clearsWithNextBatch: true });
     await completed((done) => clearDurably(store, {}, done));
