@@ -29,7 +29,7 @@ const garbage: readonly (readonly [string, Uint8Array | string])[] = [
 ];
 
 for (const [what, bytes] of garbage) {
-  test(`${what} ends the stream as a protocol error, and hands nothing on`, async () => {
+  test(`${what} ends the stream as a protocol error, and no frame is delivered`, async () => {
     const { one, raw } = await joined();
     raw.send(bytes);
     await one.recorder.saw({ what: 'disconnected', peer: 2, lane: 'control', cause: 'protocol-error' });

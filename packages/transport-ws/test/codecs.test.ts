@@ -61,14 +61,14 @@ test('a batch decodes to its frames', () => {
   );
 });
 
-test('a batch that lost or gained a byte at its end is none', () => {
+test('a batch with a missing or extra last byte is invalid', () => {
   const message = encodeBatch([Uint8Array.of(1, 2, 3), Uint8Array.of(4)], 0, 2, 4);
   expect(countFrames(message)).toBe(2);
   expect(countFrames(message.subarray(0, -1))).toBe(-1);
   expect(countFrames(Buffer.concat([message, Buffer.of(0)]))).toBe(-1);
 });
 
-test('no bytes make the batch reader fail, or read beyond the message', () => {
+test('no input makes the batch decoder throw, or read beyond the message', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       const message = Buffer.from(bytes);
@@ -99,7 +99,7 @@ test('a hello decodes to its fields, even with bytes of a later version behind i
   );
 });
 
-test('a hello without an id of the run, or without a configuration index, is read as unknown', () => {
+test('a hello without lifeId or configIndex decodes with those fields unknown', () => {
   const life = { ...UNKNOWN_LIFE, lifeId: 9, voteLost: true };
   const bytes = encodeGreeting('hello', { ...greetingOf(), life, configIndex: 7 });
   expect(decodeHandshake(bytes)).toMatchObject({ message: { greeting: { life, configIndex: 7 } } });
@@ -120,7 +120,7 @@ test('a refusal decodes to its reason and config index; an unknown reason become
   expect(decodeHandshake(later)).toMatchObject({ message: { refusal: { reason: 'busy' } } });
 });
 
-test('no bytes make the handshake reader throw', () => {
+test('no input makes the handshake decoder throw', () => {
   const prefixes = [encodeGreeting('hello', greetingOf()), encodeConfirm(), encodeRefusal('busy')];
   fc.assert(
     fc.property(fc.constantFrom(...prefixes), fc.nat(60), fc.uint8Array({ maxLength: 20 }), (prefix, cut, tail) => {
@@ -165,7 +165,7 @@ test('snapshot messages decode to their fields', () => {
   });
 });
 
-test('no bytes make the snapshot reader throw', () => {
+test('no input makes the snapshot decoder throw', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0x1f, max: 0x26 }), fc.uint8Array({ maxLength: 60 }), (kind, tail) => {
       const message = decodeSnapshotMessage(Buffer.concat([Buffer.of(kind), tail]));
@@ -175,7 +175,7 @@ test('no bytes make the snapshot reader throw', () => {
   expect(decodeSnapshotMessage(Buffer.alloc(0))).toBeNull();
 });
 
-test('eight bytes hold every safe integer, and are read as -1 above', () => {
+test('every safe integer round-trips through eight bytes, and larger values are read as -1', () => {
   const bytes = Buffer.alloc(8);
   for (const value of [0, 1, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER]) {
     writeUint53(bytes, value, 0);

@@ -44,7 +44,7 @@ for (const [ownId, childId] of [
   [1, 2],
   [2, 1],
 ] as const) {
-  test(`a killed process is found dead before an election timeout, by member ${ownId} of the pair`, async () => {
+  test(`member ${ownId} detects a killed peer within an election timeout`, async () => {
     const { one, child } = await withChild(ownId, childId);
     const { tookMs, slow } = await timed(() => {
       child.kill('SIGKILL');
@@ -69,7 +69,7 @@ test('a process that comes back on the same port is connected again, and can die
   await one.recorder.saw({ what: 'dead', peer: 2 }, 2);
 });
 
-test('a stopped process is not dead: its streams end by ping timeout, and come back when it goes on', async () => {
+test('a suspended process is not reported dead: its streams time out, and reconnect when it resumes', async () => {
   const { one, child } = await withChild(1, 2, {
     options: { pingIntervalMs: 50, pingTimeoutMs: 200, connectTimeoutMs: 200, handshakeTimeoutMs: 200 },
   });
@@ -81,7 +81,7 @@ test('a stopped process is not dead: its streams end by ping timeout, and come b
   await one.recorder.bothLanes(2);
 });
 
-test('a stopped process that is sent too much is dropped by back-pressure, and is not dead', async () => {
+test('a suspended process that is sent too much is dropped by back-pressure, but not reported dead', async () => {
   const { one, child } = await withChild(1, 2, {
     options: {
       pingIntervalMs: 50,
@@ -124,7 +124,7 @@ test('a connection that the kernel gives up does not count as a dead process', a
   expect(one.recorder.count({ what: 'dead' })).toBe(0);
 });
 
-test('a transport that was stopped in a living process is not dead', async () => {
+test('a stopped transport in a running process is not reported dead', async () => {
   const one = await member(1);
   const two = await member(2);
   one.transport.setPeers([two.address]);

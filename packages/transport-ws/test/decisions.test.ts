@@ -78,7 +78,7 @@ test('a peer is dead when it closed all its lanes and a dial was refused, and on
   expect(watch.foundNobody()).toBe(false);
 });
 
-test('a lane that ended in another way than by the peer rules death out, until the peer was connected again', () => {
+test('a lane that the peer did not close itself prevents crash detection until it reconnects', () => {
   for (const cause of ['closed-by-us', 'ping-timeout', 'back-pressure', 'protocol-error'] as const) {
     const watch = connectedWatch();
     watch.disconnected('bulk', cause);
@@ -109,7 +109,7 @@ test('silence for all allowed ticks is a ping timeout; any byte starts the count
   expect(liveness.tick(0, 0, false)).toBe('ping-timeout');
 });
 
-test('a congested socket that moves is alive; an idle one that takes bytes proves nothing', () => {
+test('write progress proves liveness on a congested socket, but not on an idle one', () => {
   const congested = new Liveness(1, 9);
   for (let flushed = 0; flushed < 10; flushed += 1) expect(congested.tick(1000, flushed, false)).toBe('alive');
   const idle = new Liveness(1, 9);
@@ -131,7 +131,7 @@ test('round trips are smoothed', () => {
   expect(liveness.rttMs).toBe(9);
 });
 
-test('the bucket lets a debt be paid before the next send, and saves up no more than a tenth of a second', () => {
+test('the token bucket delays sends while overdrawn, and allows a burst of at most 100 ms', () => {
   const bucket = new TokenBucket(1000, 0);
   expect(bucket.waitMs(0)).toBe(0);
   bucket.take(500);
@@ -147,7 +147,7 @@ test('the bucket lets a debt be paid before the next send, and saves up no more 
   expect(bucket.waitMs(60_000)).toBe(0);
 });
 
-test('one line per key and interval passes, and strangers’ keys do not pile up', () => {
+test('the log limit allows one line per key and interval, and keeps a bounded number of keys', () => {
   const limit = new LogLimit(100);
   expect([limit.allows('a', 0), limit.allows('a', 99), limit.allows('b', 99), limit.allows('a', 100)]).toEqual([
     true,

@@ -56,7 +56,7 @@ test('a process that restarted is accepted once its old connection, whose end di
   expect(again.recorder.count({ what: 'refused' })).toBe(0);
 });
 
-test('a second process gets no lane until it is known which one lives', async () => {
+test('a second process gets no lane until it is known whether the first is alive', async () => {
   const one = await run(1, 11);
   one.transport.setPeers([{ id: 2, urls: [] }]);
   const old = await hello(one, 21);
@@ -83,7 +83,7 @@ function streamOf(lifeId: number): MemberStream & { answer(): void } {
   };
 }
 
-test('an answer that the old process gave to one newcomer is not held against the next', () => {
+test('the old process is pinged again for each new process that connects', () => {
   const watch = new DuplicateMemberWatch();
   const old = streamOf(1);
   expect(watch.judge(helloOf(2), [old], 0)).toBe('asked');
@@ -93,7 +93,7 @@ test('an answer that the old process gave to one newcomer is not held against th
   expect(watch.judge(helloOf(3), [old], 1002)).toBe('none');
 });
 
-test('the same run, another directory, and versions without an id of their run are no duplicates', () => {
+test('a hello from the same process, from another directory or without a lifeId is not a duplicate', () => {
   const watch = new DuplicateMemberWatch();
   for (const [hello, stream] of [
     [helloOf(1), streamOf(1)],

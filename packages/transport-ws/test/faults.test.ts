@@ -22,7 +22,7 @@ async function talkative(id: number, setup: MemberSetup = {}): Promise<{ one: Me
 
 const dials = ({ transport }: Member): number => transport.peerDetails(2)?.counters.failedDials ?? 0;
 
-test('a peer that cannot be reached', async () => {
+test('an unreachable peer is logged once, and again when it reconnects', async () => {
   const gone = await member(2);
   await gone.close();
   const { one, lines } = await talkative(1, { options: { faultAfterMs: 50 } });
@@ -49,7 +49,7 @@ test('a restart that is over before it counts as a fault is not reported', async
   expect(lines).toEqual([]);
 });
 
-test('a peer that is of another cluster, and keeps coming', async () => {
+test('a peer of another cluster is logged once per cause', async () => {
   const { one, lines } = await talkative(1, { options: { dialStaggerMs: 0 } });
   const two = await member(2, { clusterId: 9 });
   introduce(one, two);
@@ -67,7 +67,7 @@ test.each([
   ['removed', 0],
   ['busy', 0],
   ['unknown-member', 1],
-] as const)('a caller that is no peer, and is refused as %s, causes %i warnings', async (reason, count) => {
+] as const)('an unknown caller that is refused as %s causes %i warnings', async (reason, count) => {
   const { one, lines } = await talkative(1, { deps: { admit: () => ({ ok: false, reason }) } });
   const two = await member(2, { options: { dialStaggerMs: 0 } });
   two.transport.setPeers([one.address]);
@@ -107,7 +107,7 @@ test('a process that keeps answering with an HTTP status is dialled at the slow 
   expect(answers).toBe(22);
 });
 
-test('each error has its cause in words, the same each time', () => {
+test('the cause of a dial error is a stable text', () => {
   const alert = Object.assign(new Error('write EPROTO 80AC:error:0A000412:SSL routines'), {
     reason: 'bad certificate',
   });

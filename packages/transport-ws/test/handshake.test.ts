@@ -45,7 +45,7 @@ test('a hello meant for another member is refused as wrong-member', async () => 
   expect(answer).toMatchObject({ kind: 'refuse', refusal: { reason: 'wrong-member' } });
 });
 
-test('a removed member learns it from a machine that it dials by a former id', async () => {
+test('a removed member learns of its removal even if it dials a machine by a former id', async () => {
   const admit = (): Verdict => ({ ok: false, reason: 'removed', configIndex: 9 });
   const { answer } = await refusalOf({ to: 3 }, { deps: { admit } });
   expect(answer).toMatchObject({ kind: 'refuse', refusal: { reason: 'removed', configIndex: 9 } });
@@ -56,7 +56,7 @@ test('a hello with our own id is refused as wrong-member', async () => {
   expect(answer).toMatchObject({ kind: 'refuse', refusal: { reason: 'wrong-member' } });
 });
 
-test('a disjoint protocol range is refused, and the refusal has ours', async () => {
+test('a disjoint protocol range is refused, and the refusal contains the local range', async () => {
   const { answer } = await refusalOf({ protocolMin: 7, protocolMax: 9 });
   expect(answer).toMatchObject({ refusal: { reason: 'protocol-range', protocolMin: 1, protocolMax: 6 } });
 });
@@ -73,7 +73,7 @@ test('a member that is not a peer is refused as unknown, even if admit accepts i
   expect(answer).toMatchObject({ refusal: { reason: 'unknown-member' } });
 });
 
-test('the owner’s verdict travels with its config index', async () => {
+test('a refusal by admit reaches the peer with its config index', async () => {
   const hellos: PeerHello[] = [];
   const { answer } = await refusalOf(
     { directoryId: 'another', bootCount: 6 },
@@ -100,7 +100,7 @@ test('the owner’s verdict travels with its config index', async () => {
   ]);
 });
 
-test('a guest has streams without being a peer, until the owner refuses it', async () => {
+test('a guest connects without being in setPeers, until admit refuses it', async () => {
   let ahead = true;
   const admit = ({ configIndex = 0 }: PeerHello) =>
     configIndex > 4 && ahead ? ({ ok: true, guest: true } as const) : ({ ok: true } as const);
@@ -132,7 +132,7 @@ test('the dialling side refuses too, and both sides report it', async () => {
   expect(two.recorder.count({ what: 'connected' })).toBe(0);
 });
 
-test('a refusal that may become an acceptance is tried again, and succeeds in the end', async () => {
+test('a temporary refusal is retried until the peer accepts', async () => {
   let known = false;
   const admit = () => (known ? ({ ok: true } as const) : ({ ok: false, reason: 'unknown-member' } as const));
   const one = await member(1, { deps: { admit } });
@@ -188,13 +188,13 @@ test('of several urls, one without a listener and one of another member do no ha
   await Promise.all([one.recorder.bothLanes(2), two.recorder.bothLanes(1)]);
 });
 
-test('a silent connection is closed when its time is over', async () => {
+test('a connection that sends nothing is closed after the handshake timeout', async () => {
   const one = await waiting({ options: { handshakeTimeoutMs: 50 } });
   const raw = await new RawPeer(one).opened();
   expect(await raw.closed()).toBe(4005);
 });
 
-test('more unfinished handshakes than allowed are turned away, and the place is free again later', async () => {
+test('handshakes beyond maxPendingHandshakes are refused until a slot is free', async () => {
   const one = await waiting({ options: { maxPendingHandshakes: 2 } });
   const first = await new RawPeer(one).opened();
   await new RawPeer(one).opened();
@@ -209,7 +209,7 @@ test('more unfinished handshakes than allowed are turned away, and the place is 
   await one.recorder.saw({ what: 'connected', peer: 2, lane: 'control' });
 });
 
-test('a browser’s page is turned away by its origin header', async () => {
+test('a request with an Origin header, as from a browser, is refused', async () => {
   const one = await waiting();
   const raw = new RawPeer(one, { Origin: 'http://example.com' });
   const response = await new Promise<number | undefined>((resolve) => {
@@ -311,7 +311,7 @@ test('the text of founding() is sent also without configIndex()', async () => {
   expect(one.transport.peerDetails(2)?.control.hello).toMatchObject({ founding: 'abc', configIndex: 0 });
 });
 
-test('without a logger, the refusal of a caller that is no peer is a process warning', async () => {
+test('without a logger, refusing an unknown caller emits a process warning', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   await refusalOf({ from: 9 });

@@ -51,7 +51,7 @@ function setup(pingTimeoutMs: number) {
   };
 }
 
-test('a silent socket is pinged, and not while its answers come', () => {
+test('a socket is pinged after an interval without incoming data, and times out without a pong', () => {
   const { answer, interval } = setup(5000);
   answer();
   expect(interval()).toEqual(['ping']);
@@ -62,7 +62,7 @@ test('a silent socket is pinged, and not while its answers come', () => {
   expect([interval(), interval(), interval(), interval()].flat()).toEqual(['ping-timeout']);
 });
 
-test('one that is in use is pinged in each tenth interval, for the round trip', () => {
+test('a busy socket is pinged every tenth interval, to measure the round trip', () => {
   const { answer, interval, keepAlive, read, write } = setup(5000);
   answer();
   interval();
@@ -78,7 +78,7 @@ test('one that is in use is pinged in each tenth interval, for the round trip', 
   expect(pings).toBe(4);
 });
 
-test('with a timeout of one interval, each one has a ping', () => {
+test('with a timeout of one interval, a ping is sent in every interval', () => {
   const { answer, interval } = setup(1000);
   for (let i = 0; i < 5; i++) {
     answer();

@@ -32,7 +32,7 @@ test('all frames of one callback and its promises travel as one message', async 
   expect(two.transport.peerDetails(1)?.counters).toMatchObject({ messagesIn: 1, framesIn: 101 });
 });
 
-test('a frame leaves in the round of the event loop in which it was sent', async () => {
+test('a frame is written in the event loop iteration in which it was sent', async () => {
   const [one] = await pair();
   const messagesOut = (): number => one.transport.peerDetails(2)?.counters.messagesOut ?? -1;
   const before = messagesOut();

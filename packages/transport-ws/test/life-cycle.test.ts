@@ -27,7 +27,7 @@ test('stop cuts a peer that does not answer the closing handshake, in bounded ti
   raw.ws.terminate();
 });
 
-test('frames sent in the turn of stop still arrive', async () => {
+test('frames sent in the same tick as stop still arrive', async () => {
   const [one, two] = await pair();
   one.transport.send(2, 'control', bytes('last words'));
   await one.transport.stop();
@@ -82,7 +82,7 @@ test('a new url is dialled at once, and a stream that is up survives a change of
   expect(one.recorder.count({ what: 'disconnected' })).toBe(0);
 });
 
-test('status has the round trip and the silence of a peer', async () => {
+test('peerStatus reports the round-trip time and the time since the last contact', async () => {
   const [one] = await pair({ options: { pingIntervalMs: 20, pingTimeoutMs: 5000 } });
   await eventually(() => (one.transport.peerStatus(2)?.rttMs ?? null) !== null);
   const status = one.transport.peerStatus(2);
@@ -122,7 +122,7 @@ test('a full lane refuses frames, and accepts them again when it has drained', a
   expect(one.transport.peerDetails(2)?.counters.framesTurnedAway).toBe(2);
 });
 
-test('a turn with more than a batch of bytes goes out as several messages, in order', async () => {
+test('frames beyond maxBatchBytes in one tick are sent as several messages, in order', async () => {
   const [one, two] = await pair({ options: { maxBatchBytes: 1000 } });
   const sizes = [400, 400, 400, 5000, 1, 1, 990];
   for (const [i, size] of sizes.entries()) one.transport.send(2, 'bulk', new Uint8Array(size).fill(i));
@@ -151,7 +151,7 @@ test('frames still queued when their stream ends are counted as dropped', async 
   expect((counters?.framesOut ?? 0) + (counters?.framesDropped ?? 0)).toBe(queued);
 });
 
-test('identities that cannot travel are refused', () => {
+test('the constructor refuses an identity that the handshake cannot encode', () => {
   const identity = { clusterId: 1, memberId: 1, directoryId: 'd', bootCount: 0 };
   for (const [change, field] of [
     [{ memberId: 0 }, 'memberId'],
@@ -164,7 +164,7 @@ test('identities that cannot travel are refused', () => {
   }
 });
 
-test.skipIf(lacks('openssl'))('https peers are dialled with the given authority, and not without it', async () => {
+test.skipIf(lacks('openssl'))('https peers are reached with the given CA, and not without it', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'transport-ws-'));
   const [keyFile, certFile] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];
   execFileSync(

@@ -6,7 +6,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-test('what was added at different times is called together, by one timer that ends with the last of it', () => {
+test('callbacks added at different times share one timer, which stops when the last is removed', () => {
   const interval = new SharedInterval(1000);
   const calls: string[] = [];
   const endFirst = interval.add(() => calls.push(`first at ${performance.now() - begun}`));

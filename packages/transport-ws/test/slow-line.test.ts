@@ -42,7 +42,7 @@ async function slowLine(port: number): Promise<number> {
 test.each([
   ['a long message', 1],
   ['many messages', 128],
-])('%s on a slow line: the stream does not end, although a ping takes far longer than it may', async (_, count) => {
+])('%s on a slow link: the stream stays open although a ping takes far longer than its timeout', async (_, count) => {
   const options = { pingIntervalMs: 50, pingTimeoutMs: 200, maxBatchBytes: 1 };
   const one = await member(1, { options });
   const two = await member(2, { options });

@@ -12,7 +12,7 @@ const lookupAfter =
     setTimeout(done, ms, null, all === true ? [{ address: '127.0.0.1', family: 4 }] : '127.0.0.1', 4);
   };
 
-test('a look-up may take longer than the time for a dial', async () => {
+test('a DNS lookup may take longer than the connect timeout', async () => {
   const one = await member(1, { deps: { lookup: lookupAfter(600) }, options: { connectTimeoutMs: 400 } });
   const two = await member(2);
   one.transport.setPeers([{ id: 2, urls: [`http://two.test:${two.port}`] }]);
@@ -20,7 +20,7 @@ test('a look-up may take longer than the time for a dial', async () => {
   await one.recorder.bothLanes(2);
 });
 
-test('after the look-up, a dial that is not answered still ends', async () => {
+test('the connect timeout still applies after the DNS lookup', async () => {
   const silent = createServer((socket) => socket.resume().on('error', () => {})).listen(0, '127.0.0.1');
   onTestFinished(() => void silent.close());
   await once(silent, 'listening');

@@ -51,7 +51,7 @@ test('50 MiB pass while neither side holds more than the window and two chunks',
   expect([one.transport.snapshots(), two.transport.snapshots()]).toEqual([[], []]);
 });
 
-test('what still waits in the socket is not written over', async () => {
+test('a buffer that is still queued in the socket is not overwritten', async () => {
   // More than the system takes at once, allowed all at once.
   const [one, two] = await pair({}, { options: { snapshotWindowBytes: 64 * MIB } });
   const expected = createHash('sha256');
@@ -66,7 +66,7 @@ test('what still waits in the socket is not written over', async () => {
   expect(hash.digest('hex')).toBe(expected.digest('hex'));
 });
 
-test('a sender waits for a receiver that takes nothing', async () => {
+test('a sender waits for a receiver that does not read', async () => {
   const [one, two] = await pair({}, { options: { snapshotWindowBytes: 512 * 1024 } });
   let release = (): void => {};
   const gate = new Promise<void>((resolve) => {
@@ -98,7 +98,7 @@ test('a sender waits for a receiver that takes nothing', async () => {
   expect(made).toBe(100);
 });
 
-test('chunks of any size are re-cut, and a window smaller than a chunk does not lock up', async () => {
+test('input of any size is split into chunks, and a window smaller than a chunk does not deadlock', async () => {
   const [one, two] = await pair({ options: { snapshotChunkBytes: 1000 } }, { options: { snapshotWindowBytes: 300 } });
   const sizes: number[] = [];
   two.recorder.receive = async (_from, _header, chunks) => {
@@ -228,7 +228,7 @@ test('a sender that vanishes fails the iteration', async () => {
   expect(await outcome).toBe('disconnected');
 });
 
-test('a sender that falls silent is given up', async () => {
+test('the receiver gives up on an idle sender', async () => {
   const { raw, outcome } = await rawSnapshot({ options: { snapshotIdleTimeoutMs: 40 } });
   raw.send(encodeSnapshotHeader(bytes('h')));
   expect(await outcome).toBe('snapshot-stalled');
@@ -273,7 +273,7 @@ test('aborting in the middle ends both sides at once, even while the source hang
   await eventually(() => two.transport.snapshots().length === 0);
 });
 
-test('a signal that fired before does not even dial', async () => {
+test('nothing is dialled if the signal is already aborted', async () => {
   const [one, two] = await pair();
   await expect(one.transport.sendSnapshot(2, bytes('h'), source(1, 1), AbortSignal.abort())).rejects.toMatchObject({
     code: 'aborted',
@@ -281,7 +281,7 @@ test('a signal that fired before does not even dial', async () => {
   expect(two.transport.snapshots()).toEqual([]);
 });
 
-test('the receiver’s reason travels, and so does the source’s error', async () => {
+test('errors of the receiver and of the source are propagated', async () => {
   const [one, two] = await pair();
   two.recorder.receive = async () => {
     throw new Error('no space for 5 GiB');
@@ -321,7 +321,7 @@ test('a receiver that has what it needs may finish early', async () => {
   expect(made).toBeLessThan(50);
 });
 
-test('more snapshots at a time than allowed are refused as busy, and the place is free again later', async () => {
+test('snapshots beyond maxIncomingSnapshots are refused as busy until a slot is free', async () => {
   const [one, two] = await pair({}, { options: { maxIncomingSnapshots: 1 } });
   let release = (): void => {};
   const gate = new Promise<void>((resolve) => {
