@@ -1,6 +1,6 @@
 /**
- * A member that has lost its vote may be the only one to know that. The others then still ask for its vote; if its log
- * is longer, it must refuse, and it cannot campaign itself. So its refusal names a committed entry, from which the
+ * A member that is no longer a voter may be the only one to know that. The others then still ask for its vote; if its
+ * log is longer, it must refuse, and it cannot campaign itself. So its refusal names a committed entry, from which the
  * candidate learns the new configuration. Logs that share an entry agree up to it (dissertation, section 3.5), so the
  * hint is valid in every term.
  */

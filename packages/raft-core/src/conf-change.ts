@@ -1,6 +1,4 @@
-/**
- * A change of the configuration, as proposed. Dissertation, section 4; joint consensus, section 4.3.
- */
+/** The kinds of change to one member of the configuration. Dissertation, section 4; joint consensus, section 4.3. */
 
 export const ConfChangeType = { AddNode: 0, RemoveNode: 1, UpdateNode: 2, AddLearnerNode: 3 } as const;
 export type ConfChangeType = (typeof ConfChangeType)[keyof typeof ConfChangeType];
@@ -17,13 +15,13 @@ export type ConfChangeTransition = (typeof ConfChangeTransition)[keyof typeof Co
 
 export interface ConfChangeSingle {
   readonly type: ConfChangeType;
-  /** A change of member 0 is ignored. */
+  /** The member to change; 0 makes the change a no-op. */
   readonly nodeId: number;
 }
 
 export interface ConfChange {
   readonly transition: ConfChangeTransition;
   readonly changes: readonly ConfChangeSingle[];
-  /** Bytes of the host, for instance the new member's addresses. */
+  /** Opaque application data, for instance the new member's addresses. */
   readonly context: Uint8Array;
 }

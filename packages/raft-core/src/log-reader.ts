@@ -8,7 +8,7 @@ import type { HardState } from './hard-state.js';
 import type { Snapshot } from './snapshot.js';
 
 /**
- * - `compacted`: below the first index; a snapshot is needed.
+ * - `compacted`: the entries are below the first index; a snapshot is needed.
  * - `unavailable`: above the last index.
  * - `pending`: on disk but not in memory; the host fetches it and calls `RawNode.entriesFetched()`.
  */

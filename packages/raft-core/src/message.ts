@@ -44,7 +44,7 @@ export class Message {
   /** Member ids; 0 for none. The local storage threads are `LOCAL_APPEND_THREAD` and `LOCAL_APPLY_THREAD`. */
   from = 0;
   to = 0;
-  /** 0 for messages of local origin, and for forwarded proposals and read requests. */
+  /** The sender's term; 0 for messages of local origin, and for forwarded proposals and read requests. */
   term = 0;
   /** Term of the entry at `index`. Prop, ReadIndex: the term in which it was forwarded; 0 if not stamped. */
   logTerm = 0;
@@ -55,7 +55,10 @@ export class Message {
   vote = 0;
   /** In an answer: the request was refused. App and Heartbeat use the field for `checksProposalTerms`. */
   reject = false;
-  /** The last index at which the logs may agree, as the rejecting follower estimates it. Free in a HeartbeatResp. */
+  /**
+   * The last index at which the logs may agree, as the rejecting follower estimates it. The core does not use it in a
+   * HeartbeatResp.
+   */
   rejectHint = 0;
   /**
    * Vote, PreVote: 1 if the campaign is a leadership transfer. ReadIndex, ReadIndexResp: the request number of the

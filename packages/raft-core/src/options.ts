@@ -9,9 +9,9 @@ export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
 /** Describes a log that lost entries which this member may have acknowledged. */
 export interface MemberRecovery {
-  /** The highest index that it may have acknowledged. */
+  /** The highest index that the member may have acknowledged. */
   readonly highWaterIndex: number;
-  /** Its term when the data was lost: no earlier acknowledgement has a later term. */
+  /** The member's term when the data was lost: no earlier acknowledgement has a later term. */
   readonly highWaterTerm: number;
   /** True if the hard state holds the highest term in which this member ever answered, and its vote in that term. */
   readonly voteProven: boolean;
@@ -109,7 +109,7 @@ export interface RaftOptions {
   readonly stalledLeaderHandover?: boolean;
 }
 
-/** A program may build this without `readTerms` and `quietCommits`, which are then off. */
+/** The options with defaults filled in. `readTerms` and `quietCommits` stay optional, and are off if absent. */
 export type ResolvedRaftOptions = Required<Omit<RaftOptions, 'readTerms' | 'quietCommits'>> & RaftOptions;
 
 /** Fills in defaults and checks ranges and relations. Throws `RaftError` (`invalid-option`) that names the field. */

@@ -22,7 +22,7 @@ export class Progress {
   state: ProgressState = ProgressState.Probe;
   /** Index of the snapshot on its way; 0 unless in `snapshot`. */
   pendingSnapshot = 0;
-  /** A message came from it since the last check of the quorum. */
+  /** A message came from the member since the last check of the quorum. */
   recentActive = false;
   /** The next append waits for an answer to an append or to a heartbeat. */
   flowPaused = false;
@@ -114,7 +114,7 @@ export class Progress {
     this.sentCommit = commit;
   }
 
-  /** A small rest of the allowance is dropped: it would cost an append and a disk write of its own. */
+  /** Deducts from `catchUpBytes`. A small remainder is dropped: it would cost an append and a disk write of its own. */
   sentCatchUp(bytes: number): void {
     const left = this.catchUpBytes - bytes;
     this.catchUpBytes = left < bytes ? 0 : left;

@@ -20,11 +20,11 @@ export class Raft {
   readonly log: RaftLog;
   readonly tracker: ProgressTracker;
 
-  /** Never decreases. */
+  /** The current term. Never decreases. */
   term = 0;
   /** The candidate that this member voted for in `term`; 0 for none. Does not change within a term once it is set. */
   vote = 0;
-  /** 0 if none is known. */
+  /** The leader's id; 0 if none is known. */
   lead = 0;
   /** The last known leader refuses proposals that were forwarded in another term. */
   leadChecksProposalTerms = false;

@@ -38,7 +38,7 @@ export class RawNode {
   private readonly raft: Raft;
   private readonly next: NextReady;
 
-  /** Throws `RaftError` (`invalid-option`). */
+  /** Starts as a follower, from the state in `storage`. Throws `RaftError` (`invalid-option`). */
   constructor(deps: RawNodeDeps, options: RaftOptions) {
     this.raft = new Raft(deps.storage, deps.random, resolveOptions(options));
     this.next = new NextReady(this.raft);
@@ -52,7 +52,7 @@ export class RawNode {
     return this.raft.term;
   }
 
-  /** 0 if none is known. */
+  /** The leader's id; 0 if none is known. */
   get lead(): number {
     return this.raft.lead;
   }
@@ -65,7 +65,7 @@ export class RawNode {
     return this.raft.log.committed;
   }
 
-  /** The last entry in this log, durable or not. */
+  /** The index of the last entry in this log, durable or not. */
   get lastIndex(): number {
     return this.raft.log.lastIndex();
   }
@@ -83,7 +83,7 @@ export class RawNode {
     return this.raft.options.proposalTerms && this.raft.leadChecksProposalTerms;
   }
 
-  /** 0 if no leadership transfer is running. */
+  /** The target of a running leadership transfer; 0 for none. */
   get leadTransferee(): number {
     return this.raft.leadTransferee;
   }
@@ -112,21 +112,24 @@ export class RawNode {
     return propose(this.raft, data);
   }
 
-  /** The change takes effect when the host applies its entry and calls `applyConfChange`. */
+  /**
+   * Proposes a configuration change. The change takes effect when the host applies its entry and calls
+   * `applyConfChange`.
+   */
   proposeConfChange(change: ConfChange, format: 'v1' | 'v2' = 'v2'): ProposeResult {
     return proposeConfChange(this.raft, change, format);
   }
 
   /**
-   * Puts the change of a committed entry into force. The host calls this when it applies that entry: in order, and
-   * before it reports the work that contained the entry as done. A host that ignores a change does not call this.
+   * Applies the configuration change of a committed entry. The host calls this when it applies that entry: in order,
+   * and before it reports the work that contained the entry as done. A host that ignores a change does not call this.
    * Returns the new configuration.
    */
   applyConfChange(change: ConfChange): ConfState {
     return applyConfChange(this.raft, change);
   }
 
-  /** Takes a message of a peer, or an answer of the host's own storage threads. */
+  /** Processes a message from a peer, or a response from the host's storage threads. */
   step(message: Message): StepResult {
     return stepFromOutside(this.raft, message);
   }
@@ -142,14 +145,14 @@ export class RawNode {
     return this.next.take();
   }
 
-  /** Synchronous mode only: everything in the last Ready is written, sent and applied. */
+  /** Synchronous mode only: reports that everything in the last Ready is written, sent and applied. */
   advance(): void {
     this.next.advance();
   }
 
   /**
-   * Asks for the index of a linearizable read. The answer is in `Ready.readStates` with the same number, or never
-   * comes, if the leader changes or a message is lost; then ask again. A retry may keep its number, but a later read
+   * Asks for the index of a linearizable read. The answer is in `Ready.readStates` with the same `context`, or never
+   * comes, if the leader changes or a message is lost; then ask again. A retry may keep its `context`, but a later read
    * must never reuse one, even after a restart: begin at a random one.
    */
   readIndex(context: number): ReadIndexResult {
@@ -179,23 +182,26 @@ export class RawNode {
     if (raft.state === StateType.Follower && raft.options.readOnly !== 'lease-based') raft.lead = 0;
   }
 
-  /** A connection to this peer has opened. A leader sends it a heartbeat now, instead of at the next interval. */
+  /**
+   * Reports that a connection to this peer has opened. A leader sends it a heartbeat now, instead of at the next
+   * interval.
+   */
   reportConnected(id: number): void {
     const progress = this.progressOfPeer(id);
     if (progress !== undefined) sendHeartbeat(this.raft, progress);
   }
 
-  /** The last messages to this peer are probably lost. */
+  /** Reports that the last messages to this peer are probably lost. */
   reportUnreachable(id: number): void {
     const progress = this.progressOfPeer(id);
     if (progress !== undefined) handleUnreachable(progress);
   }
 
   /**
-   * Allows this many more bytes, by `entrySize`, of already committed entries to be sent to this peer while it is a
-   * learner; at least one entry is always allowed. If what remains is less than the previous append, it is not used.
-   * Newer entries, heartbeats and commit indexes are not limited. For hosts that limit the cost of catching up. The
-   * limit returns to `firstCatchUpBytes` when leadership or the peer's membership changes.
+   * Sets how many more bytes (by `entrySize`) of committed entries may be sent to this peer while it is a learner. Any
+   * positive value allows at least one entry. If what remains is less than the previous append, it is not used. Newer
+   * entries, heartbeats and commit indexes are not limited. For hosts that limit the cost of catching up. The limit
+   * returns to `firstCatchUpBytes` when leadership or the peer's membership changes.
    */
   allowCatchUp(id: number, bytes: number): void {
     const progress = this.progressOfPeer(id);
@@ -214,24 +220,24 @@ export class RawNode {
   }
 
   /**
-   * Crash failover: this peer is most likely gone, as when it closed its connections and dialling it again failed. If a
-   * majority reports a leader that still works, the only harm is a needless election.
+   * For `crashFailover`: reports that this peer is most likely gone, as when it closed its connections and dialling it
+   * again failed. If a majority reports a leader that still works, the only harm is a needless election.
    */
   reportDisconnected(id: number): void {
     if (id !== 0 && id === this.raft.lead) handleDeadLeader(this.raft);
   }
 
   /**
-   * Crash failover: connections to a quorum of the voters, this member included, are open and were not before. Does
-   * nothing if a leader is known.
+   * For `crashFailover`: reports that this member has just become connected to a quorum of the voters, counting itself.
+   * Does nothing if a leader is known.
    */
   reportQuorumConnected(): void {
     handleLeaderless(this.raft);
   }
 
   /**
-   * The peer lost a part of its log and is refetching it: its earlier acknowledgements no longer count. With
-   * `replicationSessions`, a new session with match 0 begins, so that answers from before the loss are dropped.
+   * Reports that the peer lost a part of its log and is refetching it: its earlier acknowledgements no longer count.
+   * With `replicationSessions`, a new session with match 0 begins, so that answers from before the loss are dropped.
    */
   reportRecovering(id: number): void {
     const progress = this.progressOfPeer(id);
@@ -239,8 +245,8 @@ export class RawNode {
   }
 
   /**
-   * This member has refetched everything that it lost, and the host's log has recorded that durably: from now on it
-   * votes and counts. Call it only if `Status.recovery` says `refetched` and the vote is proven.
+   * Reports that this member has refetched everything that it lost, and the host's log has recorded that durably: from
+   * now on it votes and counts. Call it only if `Status.recovery` says `refetched` and the vote is proven.
    */
   endRecovery(): void {
     const { recovery } = this.raft;
@@ -251,14 +257,14 @@ export class RawNode {
   }
 
   /**
-   * After a start with `stateLost`: the host has installed this snapshot and kept its log, which contains the
-   * snapshot's last entry. If the log ends before that entry, step the MsgSnap instead.
+   * After a start with `stateLost`, reports that the host has installed this snapshot and kept its log, which contains
+   * the snapshot's last entry. If the log ends before that entry, step the MsgSnap instead.
    */
   restoreState(meta: SnapshotMeta): void {
     restoreState(this.raft, meta);
   }
 
-  /** Null if this member is not recovering. */
+  /** The progress of refetching lost entries; null if this member is not recovering. */
   get recovery(): RecoveryStatus | null {
     return recoveryStatus(this.raft);
   }
@@ -279,7 +285,7 @@ export class RawNode {
     handOverIfStalled(this.raft, appendTicks);
   }
 
-  /** The entries for which the `LogReader` answered `pending` are in memory now. */
+  /** Reports that the entries for which the `LogReader` answered `pending` are in memory now. */
   entriesFetched(): void {
     this.raft.log.entriesFetched();
     if (this.raft.state === StateType.Leader) resumeAppends(this.raft);

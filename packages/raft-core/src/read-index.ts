@@ -68,7 +68,7 @@ export class ReadRounds {
     this.sent.push(round);
   }
 
-  /** 0 for none. */
+  /** The number of the newest round that awaits confirmation; 0 for none. */
   newestWaiting(): number {
     return this.head === this.sent.length ? 0 : (this.sent[this.sent.length - 1] as ReadRound).number;
   }
@@ -86,7 +86,7 @@ export class ReadRounds {
     return round;
   }
 
-  /** Its requests no longer count as held. */
+  /** Stops counting the round's requests against the limit. */
   settle(round: ReadRound): void {
     this.pending -= round.askers.length;
   }

@@ -12,7 +12,7 @@ export const StateType = { Follower: 0, Candidate: 1, Leader: 2, PreCandidate: 3
 export type StateType = (typeof StateType)[keyof typeof StateType];
 
 export interface SoftState {
-  /** 0 if none is known. */
+  /** The leader's id; 0 if none is known. */
   readonly lead: number;
   readonly state: StateType;
 }
@@ -25,17 +25,20 @@ export interface ReadState {
 }
 
 export interface Ready {
-  /** Set if it changed. */
+  /** The leader and this member's role; null if unchanged since the last Ready. */
   readonly softState: SoftState | null;
-  /** Set if it changed; must be durable before `messages` are sent. */
+  /** Term, vote and commit index; null if unchanged. In synchronous mode, store them before sending `messages`. */
   readonly hardState: HardState | null;
   readonly readStates: readonly ReadState[];
-  /** To be appended to the log before `messages` are sent. */
+  /** Entries to append to the log. In synchronous mode, they must be durable before `messages` are sent. */
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | null;
-  /** To be applied; already durable here. */
+  /** Entries to apply. With `asyncStorageWrites` they are already durable here; otherwise write `entries` first. */
   readonly committedEntries: readonly Entry[];
   readonly messages: readonly Message[];
-  /** As etcd-io/raft prints it in its test scripts; not the rule of when the host must sync. */
+  /**
+   * Whether there are new entries, or the term or vote has changed. For traces in the notation of etcd-io/raft. It
+   * ignores snapshots, so it does not tell the host when to sync.
+   */
   readonly mustSync: boolean;
 }

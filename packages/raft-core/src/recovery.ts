@@ -24,7 +24,7 @@ export interface RecoveryStatus {
   readonly highWaterIndex: number;
   /** If false, this member never counts in a quorum again under its id. */
   readonly voteProven: boolean;
-  /** Everything that was lost is here again, durably. */
+  /** Whether the lost entries have been refetched and are durable. */
   readonly refetched: boolean;
   /** The other recovering voters that reported within an election timeout, ascending by id. */
   readonly others: readonly number[];

@@ -18,9 +18,9 @@ export interface ProgressStatus {
   readonly next: number;
   readonly state: 'probe' | 'replicate' | 'snapshot';
   readonly isLearner: boolean;
-  /** A message came from it since the last check of the quorum (an election timeout at most). */
+  /** Whether the member has responded since the last check of the quorum (an election timeout at most). */
   readonly recentActive: boolean;
-  /** Nothing is sent until it answers an append or a heartbeat. */
+  /** Whether appends to the member are paused, waiting for a response or for a snapshot transfer. */
   readonly paused: boolean;
   /** Index of the snapshot on its way; 0 for none. */
   readonly pendingSnapshot: number;
@@ -29,7 +29,7 @@ export interface ProgressStatus {
   readonly inflightFull: boolean;
   /** Replication session; 0 if sessions are off. */
   readonly session: number;
-  /** It lost a part of its log and counts in no quorum. */
+  /** Whether the member has lost a part of its log, and so counts in no quorum. */
   readonly recovering: boolean;
 }
 
@@ -40,9 +40,9 @@ export interface Status {
   readonly commit: number;
   readonly applied: number;
   readonly firstIndex: number;
-  /** The last entry in this log, durable or not. */
+  /** The index of the last entry in this log, durable or not. */
   readonly lastIndex: number;
-  /** 0 if none is known. */
+  /** The leader's id; 0 if none is known. */
   readonly lead: number;
   readonly state: StateType;
   /**
@@ -55,7 +55,7 @@ export interface Status {
   readonly confState: ConfState;
   /** Nothing is applied until a snapshot is installed: see `stateLost` of the options. */
   readonly stateLost: boolean;
-  /** Null if this member is not recovering. */
+  /** The progress of refetching lost entries; null if this member is not recovering. */
   readonly recovery: RecoveryStatus | null;
   /** Every member, ascending by id; empty unless this member leads. */
   readonly progress: readonly ProgressStatus[];

@@ -12,7 +12,7 @@ import { maybeSendAppend } from './replication.js';
 /** Election timeouts between two transfers because of a stalled disk. */
 const HANDOVER_COOLDOWN = 10;
 
-/** Leader only. */
+/** Starts a transfer to `target`. Leader only. */
 export function transferLeadership(raft: Raft, target: Progress): void {
   if (target.isLearner || target.recovering || raft.leadTransferee === target.id) return;
   raft.leadTransferee = 0;

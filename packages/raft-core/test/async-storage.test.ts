@@ -63,7 +63,7 @@ const ack = (from: number, term: number, index: number): Message => {
 };
 
 describe('asynchronous storage writes', () => {
-  it('a vote leaves only behind the write that holds it', () => {
+  it('a vote is sent only after it is durable', () => {
     const { log, node } = start();
     const request = new Message(MessageType.Vote, 1, 2, 5);
     request.index = 10;
@@ -114,7 +114,7 @@ describe('asynchronous storage writes', () => {
     expect(node.appliedIndex).toBe(11);
   });
 
-  it('an entry is given to be written once, and its acknowledgement waits for it', () => {
+  it('an entry is handed out for writing once, and acknowledged only after the write', () => {
     const { log, node } = start();
     node.step(append(2, 2, [1, 10], [entry(2, 11), entry(2, 12)]));
     const first = node.ready();
@@ -127,7 +127,7 @@ describe('asynchronous storage writes', () => {
     expect(answers.map(({ index }) => index)).toEqual([12, 13]);
   });
 
-  it('a write that a change of term overtook makes nothing durable', () => {
+  it('a write that completes after a change of term marks no entry as durable', () => {
     const { log, node } = start();
     node.step(append(2, 2, [1, 10], [entry(2, 11)]));
     const old = work(node.ready(), MessageType.StorageAppend);
@@ -146,7 +146,7 @@ describe('asynchronous storage writes', () => {
     expect(node.ready().committedEntries.map(({ term }) => term)).toEqual([2, 4]);
   });
 
-  it('a later write confirms what an overtaken one left open', () => {
+  it('a write in the new term marks the entries of an earlier write as durable', () => {
     const { log, node } = start();
     node.step(append(2, 2, [1, 10], [entry(2, 11)]));
     const old = work(node.ready(), MessageType.StorageAppend);
@@ -205,14 +205,14 @@ describe('asynchronous storage writes', () => {
     expect(node.status().confState).toEqual(confState);
   });
 
-  it('has no advance', () => {
+  it('advance() is not available', () => {
     const { node } = start();
     node.campaign();
     node.ready();
     expect(() => node.advance()).toThrow(/no Ready/);
   });
 
-  it('later answers do not gather in work that was given away', () => {
+  it('responses are not added to a storage message that was already handed out', () => {
     const { log, node } = start();
     lead(node, log);
     finish(node, log, work(node.ready(), MessageType.StorageAppend));

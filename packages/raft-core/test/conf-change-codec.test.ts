@@ -11,7 +11,7 @@ function bytesOf(transition: number, type: number, nodeId: bigint): Uint8Array {
   return bytes;
 }
 
-describe('the bytes of a config change', () => {
+describe('an encoded config change', () => {
   const { JointExplicit } = ConfChangeTransition;
   const { AddLearnerNode } = ConfChangeType;
 

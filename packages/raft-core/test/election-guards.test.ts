@@ -61,7 +61,7 @@ describe('a campaign', () => {
   it.each([
     ['the only entry to apply', 12],
     ['behind an ordinary entry', 11],
-  ])('is dropped, not put off, while a committed config change is %s', (_, applied) => {
+  ])('is dropped, not deferred, while a committed config change is %s', (_, applied) => {
     const network = Network.of([1, 2, 3], { maxCommittedBytesPerReady: 1 });
     network.campaign(1);
     network.propose(1, 'a');
@@ -87,14 +87,14 @@ describe('a campaign', () => {
   });
 });
 
-describe('turns at pre-votes, with a heartbeat every two ticks', () => {
+describe('staggered pre-votes, with a heartbeat every two ticks', () => {
   const options = { crashFailover: true, preVote: true, checkQuorum: true, heartbeatTicks: 2 };
 
   it.each([
     [2, [0, 2, 4, 6, 8, 10]],
     [3, [2, 4, 6, 8, 10]],
     [5, [6, 8, 10]],
-  ])('after the death of leader 1, member %i asks at %j', (id, ticks) => {
+  ])('after leader 1 crashes, member %i pre-votes at ticks %j', (id, ticks) => {
     const member = followerOf1(id, options);
     member.node.reportDisconnected(1);
     expect(ticksOf(member, PreVote, 14)).toEqual(ticks);
@@ -103,13 +103,16 @@ describe('turns at pre-votes, with a heartbeat every two ticks', () => {
   it.each([
     [1, [4, 6, 8, 10]],
     [3, [8, 10]],
-  ])('when a quorum connects, a leader has two turns to speak, and member %i asks at %j', (id, ticks) => {
-    const member = voter(id, options);
-    member.node.reportQuorumConnected();
-    expect(ticksOf(member, PreVote, 14)).toEqual(ticks);
-  });
+  ])(
+    'when a quorum connects, an existing leader gets two intervals, and member %i pre-votes at ticks %j',
+    (id, ticks) => {
+      const member = voter(id, options);
+      member.node.reportQuorumConnected();
+      expect(ticksOf(member, PreVote, 14)).toEqual(ticks);
+    },
+  );
 
-  it('are not taken by a member that knows a leader, or that campaigns already', () => {
+  it('are not started by a member that knows a leader, or is already campaigning', () => {
     const candidate = voter(2, options);
     candidate.node.campaign();
     expect(sentBy(candidate, PreVote)).toHaveLength(4);
@@ -119,7 +122,7 @@ describe('turns at pre-votes, with a heartbeat every two ticks', () => {
     }
   });
 
-  it('a member that gives way to a lower id waits one turn more than at first, and then asks again', () => {
+  it('a member that yields to a lower id waits one extra heartbeat interval before it retries', () => {
     const member = followerOf1(3, options);
     member.node.reportDisconnected(1);
     expect(ticksOf(member, PreVote, 2)).toEqual([2]);

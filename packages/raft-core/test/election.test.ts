@@ -106,7 +106,7 @@ describe('pre-vote', () => {
     expect(network.sent.filter(between(MessageType.PreVote, 1, 2))).toHaveLength(1);
   });
 
-  it('a pre-candidate of an old term gets the new one', () => {
+  it('a pre-candidate with a stale term learns the current term', () => {
     const network = Network.of([1, 2, 3], { preVote: true });
     network.campaign(1);
     network.isolate(3);
@@ -148,7 +148,7 @@ describe('check-quorum', () => {
     expect(network.get(2).node.term).toBe(2);
   });
 
-  it('the candidate that went ahead brings the old leader to its term by answering its message', () => {
+  it('a candidate with a higher term passes that term to the old leader in its response', () => {
     const network = Network.of([1, 2, 3], { checkQuorum: true });
     network.campaign(1);
     network.campaign(3);
@@ -184,7 +184,7 @@ describe('messages of lower terms', () => {
 });
 
 describe('messages from outside', () => {
-  it('local ones are refused, and answers of strangers too', () => {
+  it('local message types and responses from non-members are refused', () => {
     const { node } = Network.of([1, 2, 3]).get(1);
     expect(node.step(new Message(MessageType.Hup, 1, 2, 0))).toEqual({ ok: false, reason: 'local-message' });
     expect(node.step(new Message(MessageType.AppResp, 1, 9, 0))).toEqual({ ok: false, reason: 'unknown-peer' });

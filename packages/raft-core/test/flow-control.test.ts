@@ -6,7 +6,7 @@ const appends = (network: Network, to: number): number[] =>
   network.sent.filter(between(MessageType.App, 1, to)).map(({ entries }) => entries.length);
 
 describe('flow control', () => {
-  it('no more messages are on their way than the window holds', () => {
+  it('inflight messages are limited by maxInflightMessages', () => {
     const network = Network.of([1, 2, 3], { maxInflightMessages: 2 });
     network.campaign(1);
     network.isolate(3);
@@ -25,7 +25,7 @@ describe('flow control', () => {
     expect(network.get(3).applied).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('no more bytes are on their way than the window holds, but one message always fits', () => {
+  it('inflight bytes are limited by maxInflightBytes, but one message always fits', () => {
     const network = Network.of([1, 2, 3], { maxInflightBytes: 25, maxAppendBytes: 25 });
     network.campaign(1);
     network.isolate(3);
@@ -37,7 +37,7 @@ describe('flow control', () => {
     expect(network.get(3).applied).toEqual(network.get(1).applied);
   });
 
-  it('a member with a full window gets an empty append at every beat, which finds out what was lost', () => {
+  it('a member with a full window gets an empty append at every heartbeat, to detect lost messages', () => {
     const network = Network.of([1, 2, 3], { maxInflightMessages: 1 });
     network.campaign(1);
     network.lose = between(MessageType.App, 1, 3);
@@ -70,7 +70,7 @@ describe('flow control', () => {
     expect(appends(network, 2)).toEqual([1]);
   });
 
-  it('proposals made in one turn go out with the window, not one by one when the first is answered', () => {
+  it('proposals are pipelined, without waiting for the first response', () => {
     const network = Network.of([1, 2]);
     network.campaign(1);
     network.sent = [];

@@ -65,7 +65,7 @@ describe('a follower that is still applying entries', () => {
     return { member, commit };
   }
 
-  it('lets a snapshot wait for all of them, is handed no more, and goes on behind the snapshot', () => {
+  it('defers a snapshot until they are applied, gets no more meanwhile, and continues after the snapshot', () => {
     const { member, commit } = applying();
     const { node } = member;
     const done = [...commit(11), ...commit(12)];
@@ -86,7 +86,7 @@ describe('a follower that is still applying entries', () => {
     expect(node.ready().committedEntries).toEqual(entries);
   });
 
-  it.each([snapshot(11), null])('does not wait with a snapshot that has nothing new (%#)', (sent) => {
+  it.each([snapshot(11), null])('does not defer a snapshot that has nothing new (%#)', (sent) => {
     const { member, commit } = applying();
     commit(11);
     member.node.step(fromLeader(MessageType.Snap, { snapshot: sent }));

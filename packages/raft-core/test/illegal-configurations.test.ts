@@ -43,7 +43,7 @@ describe('an illegal configuration', () => {
     expect(nextConfState(from, change)).toEqual({ ok: false, reason });
   });
 
-  it('does not come of a change of member 0, which is ignored', () => {
+  it('does not result from a change of member 0, which is ignored', () => {
     expect(nextConfState(of(1), confChange([add(0)]))).toEqual({ ok: true, confState: of(1), fresh: [] });
   });
 });

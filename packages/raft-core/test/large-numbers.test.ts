@@ -31,7 +31,7 @@ describe('numbers beyond 32 bits', () => {
     expect(network.get(3).readStates).toEqual([{ index: BIG + 6, context: 2 ** 45 }]);
   });
 
-  it('member ids too', () => {
+  it('member ids work as small ones do', () => {
     const network = Network.of([HUGE_ID, HUGE_ID + 1, 7]);
     network.campaign(HUGE_ID + 1);
     network.propose(7, 'a');
@@ -40,7 +40,7 @@ describe('numbers beyond 32 bits', () => {
     expect(network.get(7).confState.learners).toEqual([HUGE_ID + 2]);
   });
 
-  it('config changes keep them in their bytes', () => {
+  it('round-trip through encoded config changes', () => {
     const change = {
       ...confChange([
         { type: ConfChangeType.AddNode, nodeId: HUGE_ID },

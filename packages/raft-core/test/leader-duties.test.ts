@@ -81,7 +81,7 @@ describe('a leader', () => {
     expect(() => node.applyConfChange(removal(1))).toThrow('change of 1 of 1 members');
   });
 
-  it('alone reports the progress of members', () => {
+  it('is the only member that reports the progress of members', () => {
     const network = led();
     expect([1, 2].map((id) => network.get(id).node.status().progress.length)).toEqual([3, 0]);
   });
@@ -107,7 +107,7 @@ describe('a request to transfer leadership', () => {
     expect(sentBy(member, TransferLeader)).toEqual([]);
   });
 
-  it('is ignored if it names a stranger', () => {
+  it('is ignored if the target is not a member', () => {
     const leader = led().get(1);
     expect(tell(leader, TransferLeader, { from: 9, term: 2 })).toEqual({ ok: true });
     expect(leader.node.leadTransferee).toBe(0);
@@ -117,7 +117,7 @@ describe('a request to transfer leadership', () => {
 describe('a leader with a stalled disk', () => {
   const options = { stalledLeaderHandover: true };
 
-  it('chooses the voter that has the most', () => {
+  it('transfers leadership to the voter with the longest log', () => {
     const network = led(options);
     network.lose = between(AppResp, 2, 1);
     network.propose(1, 'a');
@@ -132,7 +132,7 @@ describe('a leader with a stalled disk', () => {
     expect(node.leadTransferee).toBe(3);
   });
 
-  it('passes over a voter that is on its way out', () => {
+  it('skips a voter that is only in the outgoing configuration', () => {
     const network = Network.of([1, 3], options, { votersOutgoing: [1, 2, 3] });
     const { node } = network.campaign(1);
     node.reportSlowDisk(10);

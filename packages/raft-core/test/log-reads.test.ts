@@ -85,7 +85,7 @@ describe('reading a log that is partly durable', () => {
   });
 });
 
-describe('a log that is committed up to 12 stops the member', () => {
+describe('a log that is committed up to 12 throws', () => {
   it.each<[string, (log: RaftLog, disk: MemoryLog) => unknown]>([
     ['entry 12 would replace a committed one; committed is 12', (log) => log.appendBehind(11, 2, [entry(12, 3)], 0)],
     ['append at 17 to a tail that ends at 16', (log) => log.append([entry(17)])],

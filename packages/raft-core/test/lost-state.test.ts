@@ -53,7 +53,7 @@ describe('a member that lost its state and not its log', () => {
     expect(member.node.status().term).toBe(network.get(2).node.term);
   });
 
-  it('asks for a snapshot, installs it under its log, and applies the later entries', () => {
+  it('asks for a snapshot, installs it while keeping its log, and applies the later entries', () => {
     const { network, member } = withoutState();
     network.tick(3);
     expect(member.node.status().stateLost).toBe(false);
@@ -87,7 +87,7 @@ describe('a member that lost its state and not its log', () => {
     expect(network.sent.some(({ type }) => type === MessageType.Snap)).toBe(false);
   });
 
-  it('takes one that is beyond its log in the ordinary way', () => {
+  it('installs a snapshot that is ahead of its log in the usual way', () => {
     const { network, member } = withoutState();
     network.isolate(3);
     network.propose(1, 'f', 'g');
@@ -98,7 +98,7 @@ describe('a member that lost its state and not its log', () => {
     expect(member.node.status()).toMatchObject({ stateLost: false, firstIndex: 19 });
   });
 
-  it('has applied nothing at its start, and takes only a state that its log holds the entry of', () => {
+  it('must start with applied 0, and restores only a snapshot whose last entry is in its log', () => {
     const make = () =>
       new RawNode({ storage: new MemoryLog(), random: () => 0 }, { id: 1, stateLost: true, applied: 3 });
     expect(make).toThrow('applied is 3');

@@ -57,7 +57,7 @@ describe('config changes', () => {
     expect(node.proposeConfChange(confChange([learn(2)]), 'v1')).toMatchObject({ ok: true });
   });
 
-  it('one that found no room is not taken for pending', () => {
+  it('a change refused by the uncommitted limit does not count as pending', () => {
     const network = Network.of([1, 2], { maxUncommittedBytes: 10 });
     network.campaign(1);
     const { node } = network.get(1);
@@ -67,7 +67,7 @@ describe('config changes', () => {
     expect(node.proposeConfChange(confChange([learn(3)]))).toMatchObject({ ok: true });
   });
 
-  it('one that a follower sent on is refused alike', () => {
+  it('a change forwarded by a follower is refused by the same rules', () => {
     const network = Network.of([1, 2]);
     network.campaign(1);
     expect(network.change(2, remove(1), remove(2))).toMatchObject({ ok: true, index: 0 });
@@ -112,7 +112,7 @@ describe('config changes', () => {
   });
 });
 
-describe('an entry of the own term before any config change', () => {
+describe('a commit in the current term before any config change', () => {
   it('is required if the option is on', () => {
     const network = Network.of([1, 2, 3], { requireOwnTermCommit: true });
     network.campaign(1);
@@ -158,7 +158,7 @@ describe('joint configurations', () => {
     expect(network.get(1).applied).toEqual(['a', 'b']);
   });
 
-  it('are left by themselves after several changes at once', () => {
+  it('are left automatically after several changes at once', () => {
     const network = Network.of([1, 2, 3]);
     network.add(4);
     network.campaign(1);
@@ -187,7 +187,7 @@ describe('joint configurations', () => {
     }
   });
 
-  it('are left after a transfer that came to nothing', () => {
+  it('are left after a failed leadership transfer', () => {
     const network = Network.of([1, 2, 3], { electionTicks: 4 });
     network.campaign(1);
     network.lose = ({ entries }) => entries.some(({ index }) => index > 12);
@@ -203,7 +203,7 @@ describe('joint configurations', () => {
   });
 });
 
-describe('leaving a joint configuration by itself', () => {
+describe('leaving a joint configuration automatically', () => {
   it("waits for an entry of the leader's own term if that is required", () => {
     const options = { requireOwnTermCommit: true, electionTicks: 4 };
     const network = Network.of([1, 2, 3], options, { votersOutgoing: [1, 2, 3], autoLeave: true });
@@ -242,7 +242,7 @@ describe('learners', () => {
     expect(network.get(2).leads).toBe(true);
   });
 
-  it('get the log and do not count', () => {
+  it('receive the log, but do not count toward a quorum', () => {
     const network = Network.of([1, 2], {}, { learners: [3, 4, 5] });
     network.campaign(1);
     network.isolate(2);
@@ -254,7 +254,7 @@ describe('learners', () => {
     expect(network.get(1).applied).toEqual(['a']);
   });
 
-  it('do not keep a leader in office', () => {
+  it('do not keep a leader from stepping down', () => {
     const network = Network.of([1, 2], { checkQuorum: true }, { learners: [3, 4, 5] });
     network.campaign(1);
     network.isolate(2);
@@ -262,7 +262,7 @@ describe('learners', () => {
     expect(network.get(1).leads).toBe(false);
   });
 
-  it('a voter becomes one in two steps: first it loses its part in the new half, then its vote', () => {
+  it('a voter is demoted in two steps: it leaves the incoming configuration, then loses its vote', () => {
     const network = Network.of([1, 2, 3]);
     network.campaign(1);
     const change = confChange([learn(3)], ConfChangeTransition.JointExplicit);

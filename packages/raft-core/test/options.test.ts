@@ -50,7 +50,7 @@ describe('options', () => {
     );
   });
 
-  it('a source of chance that leaves its range is found out', () => {
+  it('a random function that returns a value out of range is detected', () => {
     const storage = bootstrappedLog(
       { voters: [1], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false },
       5,

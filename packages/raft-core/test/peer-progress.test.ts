@@ -35,7 +35,7 @@ describe('a leader that has sent a snapshot', () => {
   it.each([
     ['finished', 15],
     ['failed', 12],
-  ] as const)('and hears that it %s, waits and then probes at %i', (outcome, next) => {
+  ] as const)('and is told that the transfer %s, pauses and then probes at %i', (outcome, next) => {
     const leader = sending();
     leader.node.reportSnapshot(3, outcome);
     expect(third(leader)).toMatchObject({ state: 'probe', next, paused: true, pendingSnapshot: 0 });
@@ -50,7 +50,7 @@ describe('a leader that has sent a snapshot', () => {
   it.each([
     [12, 'snapshot'],
     [13, 'replicate'],
-  ])('with a log that begins at 14, takes an acknowledgement of %i to the state %s', (index, state) => {
+  ])('with a log that begins at 14, on an acknowledgement of %i, moves the member to %s', (index, state) => {
     const leader = sending();
     answer(leader, MessageType.AppResp, { index });
     expect(third(leader)).toMatchObject({ state, match: index });
@@ -71,7 +71,7 @@ describe('a leader', () => {
   it.each([
     [10, 'probe'],
     [11, 'replicate'],
-  ])('that probes a member with match 11 takes an acknowledgement of %i to the state %s', (index, state) => {
+  ])('that probes a member with match 11, on an acknowledgement of %i, moves it to %s', (index, state) => {
     const { leader } = lagging();
     leader.node.reportUnreachable(3);
     answer(leader, MessageType.AppResp, { index });
@@ -130,7 +130,7 @@ describe('a leader', () => {
   });
 });
 
-describe('the progress of a member that is probed at 20 and has 10', () => {
+describe('the progress of a member that is probed at 20 with match 10', () => {
   function probed(): Progress {
     const progress = new Progress(2, 20, true, 0, 8, NO_LIMIT, 100);
     progress.maybeUpdate(10);
@@ -162,7 +162,7 @@ describe('the progress of a member that is probed at 20 and has 10', () => {
   it.each([
     [50, 50],
     [51, 0],
-  ])('after %i of 100 bytes of catching up has %i left', (sent, left) => {
+  ])('after sending %i of 100 allowed catch-up bytes has %i left', (sent, left) => {
     const progress = probed();
     progress.sentCatchUp(sent);
     expect(progress.catchUpBytes).toBe(left);

@@ -86,7 +86,7 @@ describe('a log read that is pending', () => {
     expect(member.applied).toEqual(['a', 'b']);
   });
 
-  it('looks through each entry once before a campaign, though the host keeps less of them in memory', () => {
+  it('scans each entry once before a campaign, even if the host cannot keep them all in memory', () => {
     const network = Network.of([1]);
     network.campaign(1);
     network.propose(1, ...Array.from({ length: 40 }, (_, i) => `${i}`));

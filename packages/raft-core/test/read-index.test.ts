@@ -13,7 +13,7 @@ const heartbeats = (network: Network): Message[] =>
   network.sent.filter(({ context, type }) => type === MessageType.Heartbeat && context !== 0);
 
 describe('ReadIndex', () => {
-  it('a leader answers once a quorum took it for the leader', () => {
+  it('a leader answers once a quorum has confirmed its leadership', () => {
     const network = Network.of([1, 2, 3]);
     network.campaign(1);
     network.propose(1, 'a');
@@ -102,7 +102,7 @@ describe('ReadIndex', () => {
     expect(leader.readStates).toEqual([{ index: 12, context: 4 }]);
   });
 
-  it('even if the leader is the only voter', () => {
+  it('waits for a commit in its own term even if the leader is the only voter', () => {
     const network = Network.of([1]);
     const { node } = network.get(1);
     node.campaign();
@@ -138,7 +138,7 @@ describe('ReadIndex', () => {
     expect(network.get(1).readStates).toEqual([{ index: 13, context: 2 }]);
   });
 
-  it('answers that a former leadership waited for confirm nothing of a later one', () => {
+  it('heartbeat responses from an earlier term as leader confirm no later read', () => {
     const network = Network.of([1, 2, 3]);
     network.campaign(1);
     network.get(1).node.readIndex(1);
@@ -209,7 +209,7 @@ describe('ReadIndex', () => {
     expect(network.get(1).readStates).toHaveLength(3);
   });
 
-  it('what a lost leadership held counts no more', () => {
+  it('reads that were pending when leadership was lost no longer count against the limit', () => {
     const network = Network.of([1, 2, 3], { maxPendingReads: 1 });
     network.campaign(1);
     network.isolate(1);
@@ -225,7 +225,7 @@ describe('ReadIndex', () => {
     expect(network.get(1).readStates).toEqual([{ index: 13, context: 2 }]);
   });
 
-  it('what a long run of rounds waits for does not pile up', () => {
+  it('pending reads do not accumulate over many rounds', () => {
     const network = Network.of([1, 2, 3], { maxPendingReads: 3 });
     network.campaign(1);
     for (let context = 1; context <= 500; context++) {
@@ -262,7 +262,7 @@ describe('reads under a lease', () => {
     expect(network.get(1).readStates).toHaveLength(1);
   });
 
-  it('the leader is not forgotten', () => {
+  it('forgetLeader has no effect', () => {
     const network = Network.of([1, 2, 3], options);
     network.campaign(1);
     network.get(2).node.forgetLeader();

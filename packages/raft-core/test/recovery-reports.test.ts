@@ -81,7 +81,7 @@ describe('the status of a recovery', () => {
     expect(member.node.recovery?.others).toEqual([]);
   });
 
-  it('is stuck two election timeouts after the last word of a leader, if the others are no quorum', () => {
+  it('is stuck after two election timeouts without a leader, if the other voters are not a quorum', () => {
     const member = recovering([1, 2]);
     wait(member, 5);
     tell(member, Heartbeat, leader);
@@ -98,7 +98,7 @@ describe('the status of a recovery', () => {
     ['Heartbeat', false],
     ['Snap', false],
     ['ReadIndex', true],
-  ] as const)('trusts its configuration unless a stranger acts as a voter: after %s, stuck is %s', (type, stuck) => {
+  ] as const)('trusts its configuration unless a non-member acts as a voter: after %s, stuck is %s', (type, stuck) => {
     const member = recovering([1, 2]);
     const snapshot = type === 'Snap' ? member.snapshot() : null;
     tell(member, MessageType[type], { from: 9, term: 2, index: 11, snapshot });

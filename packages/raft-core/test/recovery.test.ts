@@ -108,7 +108,7 @@ describe('a member that recovers', () => {
     expect(network.get(3).node.recovery?.refetched).toBe(true);
   });
 
-  it('is done behind an entry of a later term: what that leader lacks was never committed', () => {
+  it('finishes at an entry of a later term, since entries which that leader lacks were never committed', () => {
     const network = settled();
     network.get(3).damage(12);
     network.get(3).restart({ recovering: { highWaterIndex: 900, highWaterTerm: 1, voteProven: true } });
@@ -135,7 +135,7 @@ describe('a member that recovers', () => {
     expect(endIfRefetched(network, 3)).toBe(true);
   });
 
-  it('confirms no read, and holds up no lease', () => {
+  it('counts toward neither a read quorum nor a lease', () => {
     for (const readOnly of ['safe', 'lease-based'] as const) {
       const network = settled([1, 2, 3], { readOnly });
       network.get(3).damage(12);
@@ -156,7 +156,7 @@ describe('a member that recovers', () => {
     expect(network.get(1).leads).toBe(false);
   });
 
-  it('is not moved by answers of its former life', () => {
+  it('has its responses from before the data loss ignored', () => {
     const network = settled();
     const late: Message[] = [];
     network.lose = (message) => between(MessageType.AppResp, 3, 1)(message) && late.push(message) > 0;
@@ -181,7 +181,7 @@ describe('a member that recovers', () => {
     expect(progress(network, 2, 3)).toMatchObject({ match: 18, recovering: true });
   });
 
-  it('counts for no commit of a leader that is elected again, and knew it before', () => {
+  it('still does not count toward commits after the same leader is re-elected', () => {
     const network = settled();
     network.get(3).damage(12);
     network.tick(2);
@@ -213,7 +213,7 @@ describe('a member that recovers', () => {
     expect(network.get(3).node.recovery?.refetched).toBe(true);
   });
 
-  it('is handed no leadership', () => {
+  it('is never the target of a leadership transfer', () => {
     const network = settled([1, 2, 3], { stalledLeaderHandover: true });
     network.get(3).damage(12);
     network.tick(2);
@@ -236,7 +236,7 @@ describe('a member that recovers', () => {
     expect(network.get(1).node.step({ ...message, from: 9 })).toEqual({ ok: false, reason: 'unknown-peer' });
   });
 
-  it('answers the host its own reads meanwhile', () => {
+  it('can still request a read index', () => {
     const network = settled();
     network.get(3).damage(12);
     network.tick(1);
@@ -255,7 +255,7 @@ describe('a member that recovers', () => {
 });
 
 describe('a member that cannot prove its vote', () => {
-  it('refetches everything, and still gives neither vote nor credit', () => {
+  it('refetches everything, but neither votes nor counts toward commits', () => {
     const network = settled();
     network.get(3).damage(12, false);
     network.tick(4);
@@ -272,7 +272,7 @@ describe('a member that cannot prove its vote', () => {
     expect(network.get(2).leads).toBe(false);
   });
 
-  it('follows a leader of a term that it left behind, and commits nothing for it', () => {
+  it('follows a leader of a stale term, but does not count toward its commits', () => {
     // 3 voted for 2 in a term that 1 does not know; then it loses its vote.
     const network = settled();
     network.isolate(1);
@@ -312,7 +312,7 @@ describe('a majority that recovers', () => {
     for (const id of [4, 5]) expect(endIfRefetched(network, id)).toBe(true);
   });
 
-  it('is a single voter by itself', () => {
+  it('is stuck even if it consists of the only voter', () => {
     const network = settled([1]);
     network.get(1).damage(12);
     network.tick(10);

@@ -37,7 +37,7 @@ describe('replication sessions', () => {
     expect(network.sent.every(({ session }) => session === 0)).toBe(true);
   });
 
-  it('a member that was removed and added again is not moved by answers from its former life', () => {
+  it('responses from before a member was removed and added again are ignored', () => {
     for (const replicationSessions of [true, false]) {
       const network = Network.of([1, 2, 3], { replicationSessions });
       network.campaign(1);
@@ -59,7 +59,7 @@ describe('replication sessions', () => {
     }
   });
 
-  it('a heartbeat answered in a former life confirms no read', () => {
+  it('a heartbeat response from an earlier session confirms no read', () => {
     const network = Network.of([1, 2, 3], options);
     network.campaign(1);
     network.isolate(2);
@@ -103,7 +103,7 @@ describe('replication sessions', () => {
     expect(member.applied).toEqual(['a', 'b', 'c']);
   });
 
-  it('a recovering member gives no quorum until it has refetched', () => {
+  it('a recovering member counts in no quorum until it has refetched', () => {
     const network = Network.of([1, 2, 3], options);
     network.campaign(1);
     network.isolate(2);

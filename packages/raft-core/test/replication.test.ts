@@ -10,14 +10,14 @@ describe('replication', () => {
     for (const member of network.members.values()) expect(member.applied).toEqual(['a', 'b', 'c']);
   });
 
-  it('a follower sends a proposal on to the leader and answers with index 0', () => {
+  it('a follower forwards a proposal to the leader and returns index 0', () => {
     const network = Network.of([1, 2, 3]);
     network.campaign(1);
     expect(network.propose(3, 'a')).toEqual({ ok: true, index: 0, term: 2 });
     expect(network.get(3).applied).toEqual(['a']);
   });
 
-  it('a proposal that was passed on in another term is refused, and a follower knows whether its leader does so', () => {
+  it('a proposal forwarded in another term is refused, and a follower knows whether its leader checks that', () => {
     const network = Network.of([1, 2, 3], { proposalTerms: true });
     network.campaign(1);
     expect(network.get(2).node.passesOnInTerm).toBe(true);
@@ -32,7 +32,7 @@ describe('replication', () => {
     expect(heedless.get(2).node.passesOnInTerm).toBe(false);
   });
 
-  it('proposals that go nowhere say why', () => {
+  it('a dropped proposal returns the reason', () => {
     const network = Network.of([1, 2, 3], { disableProposalForwarding: true });
     expect(network.propose(1, 'a')).toEqual({ ok: false, reason: 'no-leader' });
     network.campaign(1);
@@ -181,13 +181,13 @@ describe('replication', () => {
     expect(() => node.step(heartbeat)).toThrow(/40 .* 10/);
   });
 
-  it('a member that starts with a lost log refuses to', () => {
+  it('a member refuses to start if its log ends before the applied index', () => {
     const network = Network.of([1]);
     network.get(1).appliedIndex = 99;
     expect(() => network.get(1).restart()).toThrow(/99 .* 10/);
   });
 
-  it('a start takes what is applied for committed', () => {
+  it('applied entries count as committed after a restart', () => {
     const network = Network.of([1, 2, 3]);
     network.campaign(1);
     network.propose(1, 'a');
@@ -200,7 +200,7 @@ describe('replication', () => {
 });
 
 describe('the uncommitted limit', () => {
-  it('refuses what would pass it, and takes any proposal when nothing waits', () => {
+  it('refuses a proposal that would exceed it, but accepts any if nothing is pending', () => {
     const network = Network.of([1, 2, 3], { maxUncommittedBytes: 10 });
     network.campaign(1);
     const { node } = network.get(1);

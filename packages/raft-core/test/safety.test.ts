@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { chaosRuns, seen, VARIANTS } from './safety-runs.js';
 
 describe('safety if members lose acknowledged entries', () => {
-  it.each(VARIANTS.slice(0, 2))('holds while they recover, and all come to rest: %s', (_, options) => {
+  it.each(VARIANTS.slice(0, 2))('holds while they recover, and the cluster converges: %s', (_, options) => {
     chaosRuns(options, 25, 2500, 20_261, { noticed: true });
     expect(seen.damages / seen.runs).toBeGreaterThan(1);
     expect(seen.recoveries / seen.runs).toBeGreaterThan(0.3);
@@ -17,7 +17,7 @@ describe('safety if members lose acknowledged entries', () => {
 
 describe('safety under chaos', () => {
   it.each(VARIANTS)(
-    'one leader a term, nothing applied is lost, no read is stale, all come to rest: %s',
+    'one leader per term, no applied entry is lost, no read is stale, the cluster converges: %s',
     (_, options) => {
       chaosRuns(options, 25, 2500, 20_260);
     },

@@ -30,12 +30,12 @@ describe('quorums', () => {
     );
   });
 
-  it('only the voters in front of the scratch count', () => {
+  it('majorityIndex ignores values beyond the number of voters', () => {
     expect(majorityIndex([5, 1, 3, 99, 99, 99], 3)).toBe(3);
     expect(majorityIndex([], 0)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('a vote is decided as soon as nothing can turn it', () => {
+  it('a vote is decided as soon as the missing votes cannot change the result', () => {
     fc.assert(
       fc.property(fc.nat(9), fc.nat(9), fc.nat(9), (yes, no, open) => {
         const count = yes + no + open;
@@ -47,7 +47,7 @@ describe('quorums', () => {
     );
   });
 
-  it('one lost half loses a joint vote, and one open half leaves it open', () => {
+  it('a joint vote is lost if either half is lost, and otherwise pending if either is pending', () => {
     expect(jointVote('won', 'lost')).toBe('lost');
     expect(jointVote('lost', 'pending')).toBe('lost');
     expect(jointVote('pending', 'won')).toBe('pending');
@@ -82,7 +82,7 @@ describe('the window of appends', () => {
     );
   });
 
-  it('nothing is added to a full one', () => {
+  it('refuses a message when it is full', () => {
     const window = new Inflights(1, 100);
     window.add(1, 10);
     expect(() => window.add(2, 10)).toThrow(/1 messages is full at 1/);
@@ -189,7 +189,7 @@ describe('configurations', () => {
     );
   });
 
-  it('a member that leaves and comes back within one change begins anew', () => {
+  it('a member that is removed and added within one change gets a new progress', () => {
     const from = { ...EMPTY_CONF_STATE, voters: [1, 2] };
     const outcome = simpleChange(from, [
       { type: 1, nodeId: 2 },
@@ -210,8 +210,8 @@ describe('configurations', () => {
   });
 });
 
-describe('config changes as bytes', () => {
-  it('come back as they were', () => {
+describe('encoded config changes', () => {
+  it('round-trip', () => {
     const any = fc.record({
       transition: fc.constantFrom(0 as const, 1 as const, 2 as const),
       changes,
@@ -224,7 +224,7 @@ describe('config changes as bytes', () => {
     );
   });
 
-  it('nothing that is cut, or of another version, is taken for one', () => {
+  it('are refused if truncated or of another version', () => {
     const data = encodeConfChange(confChange([{ type: 0, nodeId: 5 }]), 'v1');
     for (let length = 1; length < data.length; length++) expect(parseConfChange(data.slice(0, length))).toBeNull();
     expect(parseConfChange(Uint8Array.of(2, ...data.slice(1)))).toBeNull();

@@ -34,7 +34,7 @@ describe('leadership transfer', () => {
     expect(network.get(2).leads).toBe(true);
   });
 
-  it('never goes to a learner, to a stranger or to the leader itself', () => {
+  it('never goes to a learner, a non-member or the leader itself', () => {
     const network = Network.of([1, 2], {}, { learners: [3] });
     network.campaign(1);
     for (const target of [3, 9, 1]) {
@@ -123,7 +123,7 @@ describe('a leader whose disk stalls', () => {
     expect(network.get(1).node.leadTransferee).toBe(3);
   });
 
-  it('not before an election timeout, nor without the option', () => {
+  it('does not transfer before an election timeout, nor without the option', () => {
     const network = Network.of([1, 2, 3], options);
     network.campaign(1);
     network.get(1).node.reportSlowDisk(4);
@@ -134,7 +134,7 @@ describe('a leader whose disk stalls', () => {
     expect(without.get(1).node.leadTransferee).toBe(0);
   });
 
-  it('not to a voter that lags too, nor to a learner', () => {
+  it('does not transfer to a lagging voter, nor to a learner', () => {
     const network = Network.of([1, 2, 3], options, { learners: [4] });
     network.campaign(1);
     network.lose = ({ type, from }) => type === MessageType.AppResp && from !== 4;
@@ -144,7 +144,7 @@ describe('a leader whose disk stalls', () => {
     expect(network.get(1).node.leadTransferee).toBe(0);
   });
 
-  it('at most once in ten election timeouts', () => {
+  it('transfers at most once in ten election timeouts', () => {
     const network = Network.of([1, 2, 3], options);
     network.campaign(1);
     network.get(1).node.reportSlowDisk(5);

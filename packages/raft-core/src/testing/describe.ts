@@ -12,7 +12,7 @@ import type { SnapshotMeta } from '../snapshot.js';
 import type { ProgressStatus } from '../status.js';
 import { quote } from './quote.js';
 
-/** Several lines, each with a newline; `<empty Ready>` if it has nothing. */
+/** Formats a Ready as lines that each end with a newline; `<empty Ready>` if it has no work. */
 export function describeReady(ready: Ready): string {
   let text = '';
   if (ready.softState !== null) {
@@ -32,7 +32,7 @@ export function describeReady(ready: Ready): string {
   return text === '' ? '<empty Ready>' : `Ready MustSync=${ready.mustSync}:\n${text}`;
 }
 
-/** One line, without a newline; more with several entries, a snapshot or responses. */
+/** Formats a message, without a final newline. Several entries, a snapshot or responses take additional lines. */
 export function describeMessage(message: Message, indent = ''): string {
   const { commit, entries, recovery, responses, snapshot, vote } = message;
   const type = `Msg${messageTypeName(message.type)}`;

@@ -74,7 +74,7 @@ export class MemoryLog implements LogReader {
     for (const entry of entries) this.log.push(entry);
   }
 
-  /** The snapshot replaces the whole log. */
+  /** Replaces the whole log by the snapshot. */
   install(snapshot: Snapshot): void {
     this.installed = snapshot;
     this.confState = snapshot.confState;
@@ -100,7 +100,7 @@ export class MemoryLog implements LogReader {
     this.log.length = Math.min(this.log.length, Math.max(0, index - this.baseIndex));
   }
 
-  /** Moves the entries up to and including `index` to disk only, until `fetch()`. */
+  /** Simulates eviction from memory: reads of entries up to and including `index` return `pending` until `fetch()`. */
   evict(index: number): void {
     this.evictedTo = index;
   }
@@ -110,7 +110,7 @@ export class MemoryLog implements LogReader {
   }
 }
 
-/** A log that begins behind a snapshot: the start of a member that is not blank. */
+/** Creates a log that begins after an empty snapshot with this configuration, for an initial member. */
 export function bootstrappedLog(confState: ConfState, index: number, term: number): MemoryLog {
   const log = new MemoryLog();
   log.install({ index, term, confState, data: NO_DATA });
