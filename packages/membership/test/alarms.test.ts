@@ -20,7 +20,7 @@ describe('an alarm', () => {
     expect(actionTexts(planned([...TRIO, member]).full)).toEqual([`raise alarm ${alarm}: ${n(4)} ${words}`]);
   });
 
-  it('is lowered when its cause is gone, or its member', () => {
+  it('is cleared when its cause or its member is gone', () => {
     const alarms = [3, 9].map((memberId): RaisedAlarm => ({ alarm: 'stalled', memberId }));
     expect(actionTexts(planned(TRIO, {}, { alarms }).full)).toEqual([
       `lower alarm stalled of ${n(3)}`,
@@ -28,18 +28,18 @@ describe('an alarm', () => {
     ]);
   });
 
-  it.each([0, 1])('is not raised for the past silences of a leader, with %i standbys', (count) => {
+  it.each([0, 1])('is not raised for past outages of the leader, with %i standbys', (count) => {
     const standbys = [standby(9)].slice(0, count);
     expect(planned([voter(1, FLAPPING), voter(2), voter(3)], { activeSize: 3 }, { standbys }).alarms).toEqual([]);
   });
 
-  it('comes at a removeDelay shorter than learnerStall only for a learner of an operator', () => {
+  it('is raised early, at a removeDelay below learnerStall, only for a learner that an operator added', () => {
     const silent = silentFor(60_000);
     const members = [...TRIO, learner(4, silent), learner(5, { ...silent, origin: 'automation' })];
     expect(planned(members, { removeDelayMs: 60_000 }).alarms).toEqual(['raise stalled 4']);
   });
 
-  it('has its place in the plan by member, then by kind', () => {
+  it('is sorted in the plan by member, then by kind', () => {
     const members = [learner(5, { ...STALLED, fault: 'disk-full' }), learner(4, STALLED), ...TRIO];
     const alarms: RaisedAlarm[] = [
       { alarm: 'vote-lost', memberId: 5 },

@@ -19,11 +19,11 @@ describe('a learner that an operator added to replace a voter', () => {
   const successorOf = (id: number, rest: Partial<MemberView> = {}): MemberView =>
     learner(6, { origin: 'operator', promotion: 'auto', replaces: id, ...rest });
 
-  it('takes the place of that voter, before any other learner', () => {
+  it('replaces that voter, in preference to any other learner', () => {
     expect(assigned([...ONE_SILENT, learner(7, { promotion: 'failover' }), successorOf(5)])).toEqual([[5, 6]]);
   });
 
-  it('takes no other place, however urgent', () => {
+  it('fills no other vacancy, however urgent', () => {
     expect(assigned([...ONE_SILENT, successorOf(2)])).toEqual([[5, undefined]]);
   });
 
@@ -31,7 +31,7 @@ describe('a learner that an operator added to replace a voter', () => {
     expect(assigned([...ONE_SILENT, successorOf(5, { promotion: 'manual' })])).toEqual([[5, 6]]);
   });
 
-  it('leaves its place to another learner if it has fallen silent', () => {
+  it('is passed over for another learner if it becomes unreachable', () => {
     expect(assigned([...ONE_SILENT, successorOf(5, silentFor(HOUR_MS)), learner(7)])).toEqual([[5, 7]]);
   });
 });

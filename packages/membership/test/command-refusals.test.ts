@@ -51,7 +51,7 @@ describe('adding', () => {
     expect(add([...TRIO, voter(4, { role: 'reader' }), voter(5, { role: 'reader' })], request)).toBe(expected);
   });
 
-  it('counts a learner that has yet to start against the limit, but not one that fell silent', () => {
+  it('counts a learner that has not started against the limit, but not one that became unreachable', () => {
     expect(add([...TRIO, learner(4), learner(5, UNSTARTED)], {})).toBe(
       'too-many-learners: there are 2 learners, and maxLearners is 2',
     );
@@ -136,7 +136,7 @@ describe('promoting', () => {
     expect(promote([...TRIO, learner(4, state)])).toBe(expected);
   });
 
-  it('gives no share of a snapshot of size 0', () => {
+  it('reports no percentage for a snapshot of size 0', () => {
     expect(promote([...TRIO, learner(4, sending(0))])).toContain(SENT);
   });
 
@@ -159,7 +159,7 @@ describe('the estimate of a catch-up', () => {
     expect(estimateCatchUpMs(view([...TRIO, member]), member, policy())).toBe(expected);
   });
 
-  it('takes the pace of a snapshot from the bytes that were sent since the first look', () => {
+  it('derives the rate of a snapshot from the bytes sent since the first observation', () => {
     const catchUp = { replication: 'snapshot', sinceMs: NOW_MS - 1_000, lag: 9_000, sentBytes: 300 } as const;
     const snapshot: SnapshotProgress = { sentBytes: 400, totalBytes: 1_000 };
     const member = learner(4, { replication: 'snapshot', snapshot, track: { ...STEADY, catchUp } });

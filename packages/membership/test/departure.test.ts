@@ -5,14 +5,14 @@ import { learner, NOW_MS, planned, policy, silentFor, standby, view, voter } fro
 
 const FIVE = [voter(1), voter(2), voter(3), voter(4), voter(5)];
 
-describe('a voter that is to go', () => {
+describe('a voter that is to be removed', () => {
   it('is replaced by promote, then remove', () => {
     const successor = learner(6, { promotion: 'join', replaces: 2 });
     expect(planned([...FIVE, successor]).does).toEqual(['promote 6']);
     expect(planned([...FIVE, { ...successor, role: 'voter' }]).does).toEqual(['remove 2 replaced']);
   });
 
-  it('hands over first when it leads', () => {
+  it('transfers leadership first if it is the leader', () => {
     const successor = voter(6, { replaces: 1 });
     expect(planned([...FIVE, successor]).does).toEqual(['transfer to 2']);
   });
@@ -35,7 +35,7 @@ describe('a voter that is to go', () => {
     ]);
   });
 
-  it('leaves a place that a standby fills, when it is drained', () => {
+  it('is replaced by a standby when it is drained', () => {
     const draining = FIVE.map((member) => (member.id === 3 ? { ...member, draining: true } : member));
     const given = { activeSize: 5 } as const;
     expect(planned(draining, given, { standbys: [standby(9)] })).toMatchObject({
@@ -46,7 +46,7 @@ describe('a voter that is to go', () => {
     expect(planned([...draining, voter(6)], given).does).toEqual(['remove 3 drained']);
   });
 
-  it('goes without a replacement while the slack stays 1, and not below', () => {
+  it('is removed without a replacement only if the cluster still survives one failure', () => {
     const drain = (members: readonly MemberView[]) =>
       members.map((one) => (one.id === 2 ? { ...one, draining: true } : one));
     expect(planned(drain(FIVE)).does).toEqual(['remove 2 drained']);
@@ -68,7 +68,7 @@ describe('a voter that is to go', () => {
     );
   });
 
-  it('lets all five be replaced, one after another, without a moment of less slack', () => {
+  it('is replaced without lowering the failure tolerance, for each of five voters in turn', () => {
     let cluster: Cluster = { view: view(FIVE), policy: policy(), nextId: 100 };
     for (const old of FIVE) {
       const successor = learner(old.id + 10, { promotion: 'join', replaces: old.id });
@@ -85,10 +85,10 @@ describe('a voter that is to go', () => {
   });
 });
 
-describe('over activeSize', () => {
+describe('with more voters than activeSize', () => {
   const given = { activeSize: 3 } as const;
 
-  it('the worst voter goes first: silent, then from the most crowded zone, then the newest', () => {
+  it('the worst voter is removed first: unreachable, then from the most crowded zone, then the newest', () => {
     const silent = FIVE.map((member) => (member.id === 2 ? { ...member, ...silentFor(1_000) } : member));
     expect(planned(silent, given).does).toEqual(['remove 2 over-size']);
     const zoned = FIVE.map((member) => ({
@@ -99,7 +99,7 @@ describe('over activeSize', () => {
     expect(planned(FIVE, given).does).toEqual(['remove 5 over-size']);
   });
 
-  it('no healthy voter goes that the slack of the wanted size needs', () => {
+  it('no healthy voter is removed if the failure tolerance of activeSize needs it', () => {
     const two = [voter(1), voter(2), voter(3), voter(4), voter(5, { recovering: true })];
     expect(planned(two, given).does).toEqual(['remove 5 over-size']);
     expect(planned([voter(1), voter(2), voter(3)], { activeSize: 2 })).toMatchObject({ does: [], holds: ['3 slack'] });
@@ -110,26 +110,26 @@ describe('over activeSize', () => {
     expect(planned([voter(1, { pinned: true }), voter(2)], { activeSize: 1 }, { leaderId: 2 }).does).toEqual([]);
   });
 
-  it('no standby is reserved for a silent voter that is about to be removed', () => {
+  it('no standby is reserved for an unreachable voter that is about to be removed', () => {
     const four = [voter(1), voter(2), voter(3), voter(4, silentFor(1_000))];
     expect(planned(four, given, { standbys: [standby(9)] }).does).toEqual(['remove 4 over-size']);
   });
 
-  it('a voter that an operator added goes for none of the others', () => {
+  it('a pinned voter is not chosen for removal', () => {
     expect(planned([...FIVE.slice(0, 4), voter(5, { pinned: true })], given).does).toEqual(['remove 4 over-size']);
   });
 
-  it('neither a voter that an operator added beyond it goes, nor another for its sake', () => {
+  it('no voter is removed if the only extra one is pinned', () => {
     expect(planned([voter(1), voter(2), voter(3), voter(4, { pinned: true })], given).does).toEqual([]);
   });
 });
 
-describe('learners that go', () => {
+describe('learners', () => {
   const TRIO = [voter(1), voter(2), voter(3)];
   const given = { activeSize: 3 } as const;
   const own = { origin: 'automation' } as const;
 
-  it('are the automation’s own when they made no progress for learnerStall, or are not needed', () => {
+  it('added by the automation are removed after learnerStall without progress, or when not needed', () => {
     expect(planned([...TRIO, learner(4, { ...own, ...silentFor(300_000) })], given).does).toEqual(['remove 4 stalled']);
     const never = learner(4, { ...own, started: false, ...silentFor(300_000) });
     expect(planned([...TRIO, never], given).does).toEqual(['remove 4 never-started']);
@@ -137,7 +137,7 @@ describe('learners that go', () => {
     expect(planned([...TRIO, learner(4)], given).does).toEqual([]);
   });
 
-  it('are not those that an operator demoted', () => {
+  it('demoted by an operator are kept', () => {
     const demoted = { ...own, promotion: 'manual' } as const;
     expect(planned([...TRIO, learner(4, demoted)], given).does).toEqual([]);
     expect(planned([...TRIO, learner(4, { ...demoted, ...silentFor(300_000) })], given).does).toEqual([]);
@@ -151,7 +151,7 @@ describe('learners that go', () => {
     expect(planned([...TRIO, silent], long, { alarms }).does).toEqual(['remove 4 silent']);
   });
 
-  it('are an operator’s only after removeDelay, with an alarm first', () => {
+  it('added by an operator are removed only after removeDelay and an alarm', () => {
     const never = learner(4, { promotion: 'join', started: false, ...silentFor(900_000), addedAtMs: NOW_MS - 900_000 });
     const soon = { ...given, removeDelayMs: 900_000 };
     expect(planned([...TRIO, never], given)).toMatchObject({ does: [], alarms: ['raise never-started 4'] });

@@ -32,7 +32,7 @@ describe('a voter that is down', () => {
     );
   });
 
-  it('is removed by its whole down-time, though it answered in between', () => {
+  it('is removed based on its total down-time, even if it answered briefly in between', () => {
     const members = [...TRIO, voter(4), voter(5, BROKEN)];
     expect(planned(members, { activeSize: 5, removeDelayMs: 90_000 }).does).toEqual(['remove 5 silent']);
     expect(planned(members, { activeSize: 5, removeDelayMs: 90_001 }).does).toEqual([]);
@@ -78,19 +78,19 @@ describe('the health of a member', () => {
   const look = (previous: MemberHealth | undefined, nowMs: number, rest: Partial<MemberObservation>): MemberHealth =>
     trackMember(previous, { answers: true, replication: 'replicate', match: 1_000, ...rest }, context, nowMs);
 
-  it('is close up to promoteMaxLag exactly', () => {
+  it('counts as caught up at a lag of up to exactly promoteMaxLag', () => {
     expect([900, 899].map((match) => look(undefined, 5_000, { match }).closeSinceMs)).toEqual([5_000, null]);
   });
 
-  it('shows no progress while it is silent', () => {
+  it('shows no progress while the member is unreachable', () => {
     expect(look(look(undefined, 5_000, {}), 6_000, { answers: false }).progressAtMs).toBe(5_000);
   });
 
-  it('has the length of a round, whenever that began', () => {
+  it('records the duration of a catch-up round, whenever that began', () => {
     expect(look(look(undefined, 5_000, { match: 0 }), 5_300, {}).lastRoundMs).toBe(300);
   });
 
-  it('has no silence at the next leader if it had none at the last', () => {
+  it('shows no outage after a leader change if it showed none before', () => {
     const record = saveTrack(STEADY, NOW_MS);
     expect(record).toEqual({ quietForMs: null, silentForMs: null, fallsAgoMs: [] });
     expect(restoreTrack(record, 5_000)).toMatchObject({ quietSinceMs: null, silentSinceMs: null, falls: [] });

@@ -5,8 +5,8 @@ import { learner, NOW_MS, planned, policy, STEADY, silentFor, standby, view, vot
 const SILENT = silentFor(20_000);
 const trio = (rest: Parameters<typeof voter>[1]) => [voter(1), voter(2), voter(3, rest)];
 
-describe('a voter that falls silent', () => {
-  it('changes places with a learner that is ready, in one step, once it was silent for failoverAfter', () => {
+describe('a voter that becomes unreachable', () => {
+  it('is swapped with a ready learner in one step after failoverAfter', () => {
     const given = { activeSize: 3 } as const;
     expect(planned([...trio(SILENT), learner(4)], given).does).toEqual(['swap 3 for 4']);
     const young = planned([...trio(silentFor(14_999)), learner(4)], given);
@@ -29,7 +29,7 @@ describe('a voter that falls silent', () => {
     expect(planned([...trio({}), node])).toMatchObject({ does: [], holds: ['4 spare'] });
   });
 
-  it('waits for a learner that is on its way', () => {
+  it('waits for a learner that is catching up', () => {
     const behind = learner(4, { match: 0, track: { ...STEADY, closeSinceMs: null } });
     expect(planned([...trio(SILENT), behind], { activeSize: 3 })).toMatchObject({
       does: [],
@@ -37,7 +37,7 @@ describe('a voter that falls silent', () => {
     });
   });
 
-  it('does not wait for one that an operator added and that has not started: a standby is there for it', () => {
+  it('gets a standby instead of waiting for a learner that an operator added and that has not started', () => {
     const given = { activeSize: 3 } as const;
     const standbys = [standby(9)];
     const mistake = learner(4, { promotion: 'join', name: '', started: false, ...silentFor(20_000) });
@@ -55,7 +55,7 @@ describe('a voter that falls silent', () => {
     expect(holds).toContain('3 replacing');
   });
 
-  describe('again and again', () => {
+  describe('repeatedly', () => {
     const given = { activeSize: 3 } as const;
     const falls = [NOW_MS - 100_000, NOW_MS - 50_000, NOW_MS - 1_000];
     const flapping = { track: { ...STEADY, falls } };
@@ -69,13 +69,13 @@ describe('a voter that falls silent', () => {
       });
     });
 
-    it('is replaced by a ready learner at its next silence, however short', () => {
+    it('is replaced by a ready learner at its next outage, however short', () => {
       const { does, holds } = planned([...trio(flapping), learner(4)], given);
       expect({ does, holds }).toEqual({ does: [], holds: ['3 flapping', '4 suspect'] });
       expect(planned([...trio(away), learner(4)], given).does).toEqual(['swap 3 for 4']);
     });
 
-    it('stays a learner, in sight and with its alarm, until it has not fallen for a whole window', () => {
+    it('stays a learner and keeps its alarm until a whole window passes without an outage', () => {
       const alarms = [{ alarm: 'flapping', memberId: 3 }] as const;
       const swapped = [voter(1), voter(2), voter(4), learner(3, { ...flapping, origin: 'automation' })];
       const missing = view([...swapped.slice(0, 2), ...swapped.slice(3)], { alarms });
@@ -86,7 +86,7 @@ describe('a voter that falls silent', () => {
     });
   });
 
-  it('is not silent before learnerStall if it never started, since it may be about to start', () => {
+  it('is not replaced before learnerStall if it never started, since it may be about to start', () => {
     const added = { started: false, pinned: true, ...silentFor(20_000) };
     const four = (addedAtMs: number) => [voter(1), voter(2), voter(3), voter(4, { ...added, addedAtMs })];
     const rest = { standbys: [standby(9)] };
@@ -94,7 +94,7 @@ describe('a voter that falls silent', () => {
     expect(planned([...four(NOW_MS - 300_000), learner(5)], { activeSize: 3 }, rest).does).toEqual(['swap 4 for 5']);
   });
 
-  it('gets a standby if the learner for its place is close, but was too slow for learnerStall', () => {
+  it('gets a standby if the learner assigned to it has little lag, but stays too slow for learnerStall', () => {
     const slow = (closeMs: number) =>
       learner(4, { track: { ...STEADY, lastRoundMs: null, closeSinceMs: NOW_MS - closeMs } });
     const rest = { standbys: [standby(9)] };
@@ -128,7 +128,7 @@ describe('a voter that falls silent', () => {
     expect(early.does).toEqual(['activate 9 failover 3']);
   });
 
-  it('raises an alarm if nothing can take its place, and lowers it again', () => {
+  it('raises an alarm if nothing can replace it, and clears it again', () => {
     const standbys = [standby(9, { standbyOnly: true })];
     expect(planned(trio(SILENT), { activeSize: 3 }, { standbys })).toMatchObject({
       alarms: ['raise no-replacement 3'],

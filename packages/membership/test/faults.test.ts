@@ -17,7 +17,7 @@ test.each(['disk-stalled', 'disk-full', 'disk-failed', 'not-acknowledging'] as c
   },
 );
 
-test('the alarm is lowered when the member can write again', () => {
+test('the alarm is cleared when the member can write again', () => {
   const alarms = [{ alarm: 'cannot-write', memberId: 3 }] as const;
   expect(planned([voter(1), voter(2), voter(3)], {}, { alarms }).alarms).toEqual(['lower cannot-write 3']);
 });

@@ -115,7 +115,7 @@ describe('the verdict on a standby', () => {
     expect([state, ...reasons.flatMap(({ code, effect }) => [code, effect])].join(' ')).toBe(expected);
   });
 
-  it('is a problem with cause and remedy before any failure, for a few by name', () => {
+  it('is reported as a problem with cause and remedy, naming only the first few standbys', () => {
     const standbys = Array.from({ length: 20 }, (_, at) => standby(10 + at, TOO_SMALL));
     const problems = redundancyProblems(view(VOTERS, { stateSize, standbys }), policy());
     expect(problems).toHaveLength(6);
@@ -149,14 +149,14 @@ describe('after the loss of a voter', () => {
     expect(does([], [standby(9, { reservation, ...inspected() })])).toEqual(['activate 9 failover 3']);
   });
 
-  it('a learner gets the vote only if it is fit, and else a standby comes', () => {
+  it('a learner is promoted only if it is fit; otherwise a standby is used', () => {
     const spare = [standby(9, inspected())];
     expect(does([learner(4, inspected())], spare)).toEqual(['swap 3 for 4']);
     expect(does([learner(4, { inspection: null })], spare)).toEqual([]);
     expect(does([learner(4, OTHER_TOKENS)], spare)).toEqual(['reserve 9 failover 3']);
   });
 
-  it('an unfit learner keeps its copy, unless it is in the way of a fit standby', () => {
+  it('an unfit learner is kept, unless it blocks the activation of a fit standby', () => {
     const unfit = [learner(4, { ...TOO_SMALL, origin: 'automation' })];
     expect(does(unfit, [], { maxLearners: 1 })).toEqual([]);
     expect(does(unfit, [standby(9, { reservation, ...inspected() })], { maxLearners: 1 })).toEqual([
@@ -205,12 +205,12 @@ describe.each<Partial<MachineProfile>>([
     expect(checkRollout(cluster, { memberId: 0, registrationId: 8, waitingIds: [] }, one, NOW_MS).ok).toBe(true);
   });
 
-  it('comes after a larger one', () => {
+  it('ranks below a larger one', () => {
     expect(planOf(ONE_DOWN, [...standbys, standby(9, inspected())]).does).toEqual(['reserve 9 failover 3']);
     expect(planOf([...ONE_DOWN, learner(4, small), learner(5, inspected())]).does).toEqual(['swap 3 for 5']);
   });
 
-  it('gets no vote from a healthy voter for its zone', () => {
+  it('does not replace a healthy voter to balance zones', () => {
     const voters = VOTERS.map((one) => ({ ...one, zone: one.id === 1 ? 'a' : 'b' }));
     expect(planOf([...voters, learner(4, { ...small, zone: 'c' })]).does).toEqual([]);
   });
@@ -268,7 +268,7 @@ describe('a rollout', () => {
   it.each([
     [1, false],
     [2, true],
-  ])('back to a release with protocol %i, whose standbys ask without a name, goes on: %s', (max, goesOn) => {
+  ])('back to a release with protocol %i, whose standbys do not identify themselves, continues: %s', (max, goesOn) => {
     const voters = VOTERS.map((one) => ({ ...one, protocol: { min: 1, max: 3 } }));
     const cluster = view(voters, { protocol: 2, standbys: [standby(9, { protocol: { min: 1, max } })] });
     expect(checkRollout(cluster, { memberId: 0, waitingIds: [] }, policy({ activeSize: 3 }), NOW_MS).ok).toBe(goesOn);

@@ -44,7 +44,7 @@ describe('activeSize follows the replicas before anything else is done', () => {
   });
 });
 
-describe('the reason for a place that is empty', () => {
+describe('the explanation of a vacancy', () => {
   const DRAINED = { draining: true };
 
   it.each<[MemberView[], string]>([

@@ -42,7 +42,7 @@ describe('a voter that is drained or replaced', () => {
     expect(planned(members, FIVE).does).toEqual(['remove 3 drained']);
   });
 
-  it('goes uncounted, with the reason', () => {
+  it('is removed with a reason, and does not count against maxAutoRemovals', () => {
     expect(fateOf(2, voters(4, { 2: DRAINED }))).toEqual(['remove 2 drained | remove n2: it is drained']);
     expect(fateOf(2, voters(4, { 4: { replaces: 2 } }))).toEqual([
       'remove 2 replaced | remove n2: n4 votes in its place',
@@ -56,7 +56,7 @@ describe('a voter that is drained or replaced', () => {
     expect(planned(voters(7, changes)).does).toEqual([does]);
   });
 
-  it('is told if another goes first', () => {
+  it('is held with the reason next if another removal goes first', () => {
     expect(fateOf(3, voters(5, { 2: DRAINED, 3: DRAINED }))).toEqual([
       'remove 2 drained | remove n2: it is drained',
       'next | remove n3: it is drained; another change goes first',
@@ -74,13 +74,13 @@ describe('with an activeSize of 1', () => {
     expect(fateOf(2, voters(3, changes), ONE)).toEqual([does]);
   });
 
-  it('the reason names no drain that nobody has asked for', () => {
+  it('the reason mentions a drain only if one was requested', () => {
     expect(fateOf(2, voters(3, { 3: { replaces: 2 } }), ONE)).toEqual([
       'remove 2,3 drained | remove n2 and n3: one voter is wanted',
     ]);
   });
 
-  it('a voter that an operator has pinned is not taken along', () => {
+  it('a pinned voter is not removed together with another', () => {
     expect(planned(voters(3, { 2: leaves(0), 3: { pinned: true } }), ONE).does).toEqual(['remove 2 left']);
     expect(fateOf(2, voters(3, { 2: DRAINED, 3: { pinned: true } }), ONE)).toEqual([
       'two-voters | without n2 two voters would be left, and two stop when either fails; n3 stays too, since an ' +
@@ -88,7 +88,7 @@ describe('with an activeSize of 1', () => {
     ]);
   });
 
-  it.each([false, true])('a drained voter that is down goes alone (another is pinned: %s)', (pinned) => {
+  it.each([false, true])('a drained voter that is down is removed alone (another is pinned: %s)', (pinned) => {
     expect(planned(voters(3, { 2: { ...DRAINED, ...DOWN }, 3: { pinned } }), ONE).does).toEqual(['remove 2 drained']);
   });
 
@@ -96,7 +96,7 @@ describe('with an activeSize of 1', () => {
     expect(planned(voters(4, { 2: leaves(0), 3: leaves(0) }), ONE).does).toEqual(['remove 2 left']);
   });
 
-  it('two stay if the third is down, and each is told why', () => {
+  it('two stay if the third is down, and each hold gives the reason', () => {
     const { does, holds } = planned(voters(3, { 1: DRAINED, 2: DRAINED, 3: DOWN }), ONE);
     expect(does).toEqual([]);
     expect(holds).toEqual(expect.arrayContaining(['1 slack', '2 slack']));
@@ -107,7 +107,7 @@ describe('a voter that leaves', () => {
   const WAITING = voters(3, { 3: leaves(15_000) });
   const GONE = 'remove 3 left | remove n3: it leaves';
 
-  it('names its successor, and has the leader look again when its patience ends', () => {
+  it('names its successor, and schedules the next check for waitsUntilMs', () => {
     const members = [...WAITING, learner(4, BEHIND)];
     expect(fateOf(3, members, THREE)).toEqual(['replacing for 15s | n3 leaves when n4 votes in its place']);
     expect(planned(members, THREE).full.nextCheckAtMs).toBe(NOW_MS + 15_000);
@@ -137,12 +137,12 @@ describe('a voter that leaves', () => {
     expect(seen(3_000)).toEqual([GONE]);
   });
 
-  it('goes although all the others leave too', () => {
+  it('is removed even if all the others leave too', () => {
     expect(planned(voters(3, { 1: leaves(0), 2: leaves(0), 3: leaves(0) }), THREE).does).toEqual(['remove 2 left']);
   });
 });
 
-describe('a voter without which the others are no quorum', () => {
+describe('a leaving voter that the quorum depends on', () => {
   const STAYS = 'slack | n3 stays: of the other voters, too few answer to be a quorum without it';
   const fate = (count: number, changes: Changes): string[] =>
     fateOf(3, voters(count, changes), { activeSize: count }).filter((line) => !line.startsWith('no-standby'));
@@ -163,7 +163,7 @@ describe('a voter without which the others are no quorum', () => {
     expect(fate(3, changes)).toEqual([STAYS]);
   });
 
-  it('is the only kind for which a voter that is down is removed', () => {
+  it('is the only case in which a voter that is down is removed first', () => {
     expect(fate(5, { 2: DOWN, 3: leaves(0, true) })).toEqual(['remove 3 left | remove n3: it leaves']);
   });
 });
@@ -171,12 +171,12 @@ describe('a voter without which the others are no quorum', () => {
 describe('a replica that is scaled away', () => {
   const scaledTo = (count: number) => ({ replicas: { count, maxVoters: 3 } });
 
-  it('goes at once if enough voters stay', () => {
+  it('is removed at once if enough voters stay', () => {
     const members = voters(4, { 1: { ordinal: 0 }, 2: { ordinal: 1 }, 3: { ordinal: 2 }, 4: { ordinal: 3 } });
     expect(fateOf(4, members, THREE, scaledTo(3))).toEqual(['remove 4 left | remove n4: the replicas are scaled to 3']);
   });
 
-  it('waits without a limit for a replica that stays, even if none is in sight', () => {
+  it('waits indefinitely for a remaining replica to succeed it, even if none is available', () => {
     const members = voters(3, { 1: { ordinal: 0 }, 2: { ordinal: 1 }, 3: { ordinal: 3 } });
     expect(fateOf(3, members, THREE, scaledTo(3))).toContain(
       'replacing | n3 leaves when one of the replicas that stay votes in its place',

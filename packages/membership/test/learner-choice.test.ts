@@ -12,7 +12,7 @@ const tracked = (rest: Partial<MemberHealth>): Partial<MemberView> => ({ track: 
 const FLAPPING = tracked({ falls: [NOW_MS - 50_000, NOW_MS - 40_000, NOW_MS - 30_000] });
 const UNSTABLE = tracked({ closeSinceMs: NOW_MS - 3_000 });
 
-describe('the place of a silent voter', () => {
+describe('the vote of an unreachable voter', () => {
   it.each<[string, Partial<MemberView>, Partial<MemberView>]>([
     ['the one that was added to replace it', { promotion: 'failover' }, { replaces: 3, ...BEHIND }],
     ['one that is ready, before one that is not stable yet', { promotion: 'failover', ...UNSTABLE }, BEHIND],
@@ -30,18 +30,18 @@ describe('the place of a silent voter', () => {
     ['is flapping', FLAPPING, 'reserve 9 failover 3'],
     ['has long been too slow', tracked({ lastRoundMs: 1_001 }), 'reserve 9 failover 3'],
     ['is just fast enough', tracked({ lastRoundMs: 1_000 }), 'swap 3 for 4'],
-  ])('is filled if the only learner %s', (_, state, action) => {
+  ])('is reassigned if the only learner %s', (_, state, action) => {
     const members = [...ONE_FAILED, learner(4, state)];
     expect(planned(members, { activeSize: 3 }, { standbys: [standby(9)] }).does).toEqual([action]);
   });
 
-  it('takes the learner that the automation brought for a drain', () => {
+  it('goes to a learner that the automation activated for a drain', () => {
     const members = [...ONE_FAILED, voter(4), voter(5, { draining: true })];
     const brought = learner(6, { origin: 'automation', replaces: 5 });
     expect(planned([...members, brought], { activeSize: 5 }).does).toEqual(['swap 3 for 6']);
   });
 
-  it('keeps a ready learner back until failoverAfter', () => {
+  it('does not go to a ready learner before failoverAfter', () => {
     const { does, full } = planned([...PAIR, voter(3, silentFor(2_000)), learner(4)]);
     expect(does).toEqual([]);
     expect(holdsOf(full, 4)).toEqual([
@@ -87,7 +87,7 @@ describe('a learner', () => {
     expect(planned(members, { autoPromote: NO_TRIGGERS }).does).toEqual(['promote 4']);
   });
 
-  it('finds no free place after a drain that leaves three voters, while activeSize is auto', () => {
+  it('is not promoted after a drain that leaves three voters, while activeSize is auto', () => {
     const members = [...TRIO, voter(4, { draining: true }), learner(5, { triggers: { join: false } })];
     expect(planned(members).does).toEqual(['remove 4 drained']);
   });
@@ -101,7 +101,7 @@ describe('a learner that an operator added to replace a voter', () => {
     expect(planned([...TRIO, successor(4, 3, UNSTABLE)], { activeSize: 3 }).does).toEqual(['promote 4']);
   });
 
-  it('waits for another that is closer', () => {
+  it('waits for another that has less lag', () => {
     const { does, full } = planned([...TRIO, successor(4, 2, BEHIND), successor(5, 3)], { activeSize: 3 });
     expect(does).toEqual(['promote 5']);
     expect(holdsOf(full, 4)).toEqual([`next: ${n(4)} is ready, and waits for the change that goes first`]);

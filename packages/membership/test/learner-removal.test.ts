@@ -66,19 +66,19 @@ describe('a replaced voter that stays down', () => {
     ['once no voter is missing', dead(4, 1)],
     ['after removeDelay if it has a zone', dead(4, 30, { zone: 'c' })],
     ['after removeDelay if an operator added it', dead(4, 30, { origin: 'operator' })],
-  ])('is removed %s, beyond any limit but 0', (_, member) => {
+  ])('is removed %s, regardless of maxAutoRemovals unless that is 0', (_, member) => {
     expect(removalsOf([member])).toMatchObject([{ memberIds: [4], automatic: false }]);
     expect(removalsOf([member], { maxAutoRemovals: 0 })).toEqual([]);
   });
 
-  it('waits for its zone to return, until as many as there are voters have been replaced after it', () => {
+  it('is kept in case its zone returns, until there are as many later replacements as voters', () => {
     const inZone = (...ages: number[]) => ages.map((minutes, at) => dead(4 + at, minutes, { zone: 'c' }));
     expect(removalsOf(inZone(27, 28, 29))).toEqual([]);
     expect(removalsOf(inZone(1, 2, 3, 4))).toMatchObject([{ memberIds: [7], automatic: false }]);
   });
 });
 
-describe('the automation’s own learner', () => {
+describe('a learner that the automation added', () => {
   const JUST_BACK = { track: { ...STEADY, silentSinceMs: NOW_MS - 5_000 } };
 
   it.each<[string, Changes, Partial<Policy>]>([
@@ -95,7 +95,7 @@ describe('the automation’s own learner', () => {
     });
   });
 
-  it('is told when it will be removed only while it is silent', () => {
+  it('has a hold with its removal time only while it is unreachable', () => {
     expect(fateOf(4, [...voters(3), learner(4, { ...OWN, ...silentFor(60_000) })])).toContain(
       'silent-delay for 4m | n4 has been unreachable for 1m; after 5m without progress, it is removed',
     );
@@ -108,7 +108,7 @@ describe('an operator’s learner or reader', () => {
     ['is a reader', { role: 'reader' }],
     ['is promoted by command only', { promotion: 'manual' }],
     ['is silent', silentFor(60_000)],
-  ])('does not stand by like other replicas if it %s', (_, how) => {
+  ])('does not become a standby like other replicas if it %s', (_, how) => {
     expect(planned([...voters(3), learner(4, { ordinal: 3, ...how })], THREE).does).toEqual([]);
   });
 

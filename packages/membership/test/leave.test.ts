@@ -16,7 +16,7 @@ const count = (fates: readonly Fate[], fate: Fate): number => fates.filter((one)
 const LED = [1, 2, 3, 4, 5].flatMap(everyFate).filter((fates) => count(fates, 'down') * 2 < fates.length);
 
 describe('in every cluster of up to five voters that stay, leave or are down', { tags: 'campaign' }, () => {
-  it('all that leave are gone if none is down, but for the last machine, and spares take their places first', () => {
+  it('if none is down, all leaving voters but the last machine are removed, after spares replace them', () => {
     for (const fates of LED.filter((one) => count(one, 'down') === 0 && count(one, 'leaves') > 0)) {
       for (const spares of [0, 1, 2, 5]) {
         const { cluster, sizes } = comeToRest(leavingCluster(fates, spares, false));
@@ -27,14 +27,14 @@ describe('in every cluster of up to five voters that stay, leave or are down', {
     }
   });
 
-  it('no voter that is down is removed for one that may also stay', () => {
+  it('no voter that is down is removed for a leaving voter whose machine need not stop', () => {
     for (const fates of LED) {
       const { cluster } = comeToRest(leavingCluster(fates, 0, false));
       expect(votersOf(cluster.view).filter(({ answers }) => !answers)).toHaveLength(count(fates, 'down'));
     }
   });
 
-  it('the quorum outlives those that stop in any case, if one working voter stays', () => {
+  it('a quorum remains after the leaving machines stop, if one working voter stays', () => {
     for (const fates of LED.filter((one) => count(one, 'stays') > 0)) {
       for (const spares of [0, 1]) {
         const voters = votersOf(comeToRest(leavingCluster(fates, spares, true)).cluster.view);
@@ -48,16 +48,16 @@ describe('in every cluster of up to five voters that stay, leave or are down', {
 describe('a voter that leaves', () => {
   const lagging = learner(4, { match: 0, track: { ...STEADY, closeSinceMs: null } });
 
-  it('fixes the size, so that its machine finds its place again', () => {
+  it('sets activeSize, so that its machine can return as a voter', () => {
     expect(planned([voter(1), voter(2, PATIENT), voter(3, PATIENT)]).does[0]).toBe('size 3');
   });
 
-  it('waits for a learner that catches up, but not beyond its patience', () => {
+  it('waits for a learner that is catching up, but not beyond waitsUntilMs', () => {
     expect(planned([voter(1), voter(2), voter(3, PATIENT), lagging], THREE).holds).toContain('3 replacing');
     expect(planned([voter(1), voter(2), voter(3, IMPATIENT), lagging], THREE).does).toEqual(['remove 3 left']);
   });
 
-  it('does not wait for the stabilization time of its successor, nor for a successor that is silent', () => {
+  it('waits neither for the stabilization time of its successor, nor for an unreachable successor', () => {
     const young = learner(4, { track: { ...STEADY, closeSinceMs: NOW_MS } });
     expect(planned([voter(1), voter(2), voter(3, PATIENT), young], THREE).does).toEqual(['promote 4']);
     const silent = learner(4, silentFor(2_000));
@@ -91,7 +91,7 @@ describe('a voter that leaves', () => {
   });
 });
 
-it('a lost member that is exempt is removed whatever was removed before, unless the policy forbids all removals', () => {
+it('with exemptsLost, a lost member is removed regardless of earlier removals, unless maxAutoRemovals is 0', () => {
   const members = [voter(1), voter(2), voter(3, { lost: true, ...silentFor(20_000) })];
   const removals = [{ atMs: NOW_MS - 1_000, memberIds: [9] }];
   expect(planned(members, THREE, { removals, exemptsLost: true }).does).toEqual(['remove 3 lost']);

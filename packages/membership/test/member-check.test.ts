@@ -55,13 +55,13 @@ describe('adding a member', () => {
     expect(add(young, { role: 'voter' }, LAX)).toBe('ok');
   });
 
-  it('is refused for a voter while a voter is silent', () => {
+  it('is refused for a voter while another voter is unreachable', () => {
     const hurt = view([voter(1), voter(2), voter(3, { answers: false })]);
     expect(add(hurt, { role: 'voter' })).toBe('unhealthy');
     expect(add(hurt, { role: 'voter' }, LAX)).toBe('ok');
   });
 
-  it('lets one voter grow to two, which no count of started voters could allow', () => {
+  it('lets a single voter grow to two, as an exception to the check of started voters', () => {
     expect(add(view([voter(1)]), { role: 'voter' })).toBe('ok');
     expect(add(THREE, { role: 'voter' })).toBe('ok');
   });
@@ -112,11 +112,11 @@ describe('promoting a learner', () => {
   const promote = (cluster: ClusterView, id: number): CheckResult =>
     checkPromote(cluster, id, policy({ promoteMaxLag: 100 }));
 
-  it('is allowed when it answers, replicates and is close', () => {
+  it('is allowed when it answers, replicates and is within promoteMaxLag', () => {
     expect(promote(view([voter(1), learner(2, { match: LAST_INDEX - 100 })]), 2)).toEqual({ ok: true });
   });
 
-  it('is refused beyond the lag, with both numbers', () => {
+  it('is refused beyond promoteMaxLag, naming the lag and the limit', () => {
     expect(promote(view([voter(1), learner(2, { match: LAST_INDEX - 101 })]), 2)).toEqual({
       ok: false,
       reason: 'lagging',
@@ -124,7 +124,7 @@ describe('promoting a learner', () => {
     });
   });
 
-  it('is refused in a snapshot, while probing and while silent', () => {
+  it('is refused during a snapshot, while probing and while it is unreachable', () => {
     const reason = (rest: Parameters<typeof learner>[1]): string =>
       reasonOf(promote(view([voter(1), learner(2, rest)]), 2));
     expect(reason({ replication: 'snapshot' })).toBe('in-snapshot');

@@ -16,8 +16,8 @@ function track(...looks: readonly Look[]): MemberHealth {
   return current;
 }
 
-describe('member track', () => {
-  it('dates closeness from the first look of an unbroken run', () => {
+describe('trackMember', () => {
+  it('sets closeSinceMs to the first of consecutive observations within promoteMaxLag', () => {
     expect(track([100, CLOSE], [200, CLOSE]).closeSinceMs).toBe(100);
     expect(track([100, CLOSE], [200, { ...CLOSE, match: 899 }], [300, CLOSE]).closeSinceMs).toBe(300);
     expect(track([100, CLOSE], [200, { ...CLOSE, replication: 'snapshot' }]).closeSinceMs).toBeNull();
@@ -35,7 +35,7 @@ describe('member track', () => {
     expect(track([100, SILENT], [5_000, CLOSE], [15_000, CLOSE], [16_000, SILENT]).silentSinceMs).toBe(16_000);
   });
 
-  it('measures a round from its target to the look that sees it reached', () => {
+  it('measures a catch-up round until the observation that finds its target reached', () => {
     const at = (match: number): MemberObservation => ({ ...CLOSE, match });
     const looks: Look[] = [
       [0, at(0)],
@@ -46,7 +46,7 @@ describe('member track', () => {
     expect(track(...looks.slice(0, 2)).lastRoundMs).toBeNull();
   });
 
-  it('counts no round from before a silence', () => {
+  it('discards catch-up rounds from before an outage', () => {
     expect(track([0, CLOSE], [100, CLOSE]).lastRoundMs).toBe(100);
     expect(track([0, CLOSE], [100, CLOSE], [200, SILENT]).lastRoundMs).toBeNull();
   });

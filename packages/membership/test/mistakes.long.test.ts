@@ -37,13 +37,13 @@ function attempt(run: () => readonly string[]): readonly string[] {
   }
 }
 
-describe('the checks of the planner', () => {
+describe('the invariant checks of the planner', () => {
   it('find nothing if there is no mistake', () => {
     expect(firstCaught(plan)).toBeUndefined();
   }, 120_000);
 
   it.each(MISTAKES)(
-    'catch one that $what',
+    'catch a planner that $what',
     ({ planner, caughtBy }) => {
       expect(firstCaught(planner, caughtBy)).toBeDefined();
     },

@@ -26,7 +26,7 @@ const inZones = (zones: Iterable<string>) => [...zones].map((zone) => ({ zone })
 const fatalZones = ({ view }: Cluster): number => zoneTolerance(view).filter((row) => !row.survivesLoss).length;
 
 describe.each(['learners', 'standbys'])('moves between zones to %s', (spares) => {
-  it.each([3, 4, 5])('end in every cluster of %i voters, with the same size and no removal', (size) => {
+  it.each([3, 4, 5])('terminate in every cluster of %i voters, with the same size and no removal', (size) => {
     for (const rest of lists(['a', 'b', 'c'], size + 1)) {
       const zones = ['a', ...rest];
       const start = clusterOf(inZones(zones), size, spares);
@@ -48,7 +48,7 @@ describe.each(['learners', 'standbys'])('moves between zones to %s', (spares) =>
   });
 });
 
-it('a move to a machine that never starts uses no other standby, and none of the limited removals', () => {
+it('a move to a machine that never starts uses no other standby, and does not count against maxAutoRemovals', () => {
   const { members, standbys } = clusterOf(inZones('aabc'), 3, 'standbys').view;
   const after = (minutes: number) => {
     const activated = { zone: 'c', origin: 'automation', triggers: { join: false }, started: false } as const;
@@ -61,7 +61,7 @@ it('a move to a machine that never starts uses no other standby, and none of the
   expect(after(6)).toMatchObject([{ type: 'remove', cause: 'never-started', automatic: false }]);
 });
 
-describe('a zone that keeps coming and going', () => {
+describe('a zone that fails and returns', () => {
   /** Advances by one observation and one plan, and returns the number of swaps. */
   function step(run: { cluster: Cluster; nowMs: number }, downZone: string): number {
     run.nowMs += 20_000;
@@ -82,7 +82,7 @@ describe('a zone that keeps coming and going', () => {
     return actions.filter(({ type }) => type === 'swap').length;
   }
 
-  it.each([2, 10, 25])('every %i minutes gets no more votes, until it has stayed', (minutes) => {
+  it.each([2, 10, 25])('every %i minutes gets no more voters until it has been stable', (minutes) => {
     const run = { cluster: clusterOf(inZones('abcacc'), 3, 'standbys'), nowMs: NOW_MS };
     const pass = (downZone: string): number => {
       let swaps = 0;

@@ -58,7 +58,7 @@ describe('promoting', () => {
     });
   });
 
-  it('is refused beyond the lag, with an estimate from the pace so far', () => {
+  it('is refused beyond promoteMaxLag, with an estimate from the rate so far', () => {
     const catchUp = { replication: 'replicate', sinceMs: NOW_MS - 10_000, lag: 8_500, sentBytes: 0 } as const;
     const behind = learner(4, { match: LAST_INDEX - 3_500, track: { ...STEADY, catchUp } });
     const cluster = view([...TRIO, behind]);
@@ -139,7 +139,7 @@ describe('replacing and draining', () => {
     );
   });
 
-  it('drain is allowed if a place is filled, or if as few are wanted or left', () => {
+  it('drain is allowed if there is a successor, or if the remaining number of voters is acceptable', () => {
     const check = (given: Partial<Policy>, ...rest: Parameters<typeof view>) =>
       reasonOf(checkDrain(view(...rest), 1, policy(given)));
     expect(check({ activeSize: 3 }, TRIO, { standbys: [standby(9)] })).toBe('ok');

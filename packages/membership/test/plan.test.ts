@@ -25,7 +25,7 @@ function whatItDoes({ actions }: Plan): string {
 }
 
 describe('plan', () => {
-  it('promotes a learner that is marked and ready', () => {
+  it('promotes a ready learner that is marked for automatic promotion', () => {
     const { promoted, holds, full } = planned([...VOTERS, learner(4, { match: 9_990 })]);
     expect({ promoted, holds }).toEqual({ promoted: [4], holds: [] });
     expect(full.actions[0]).toMatchObject({ type: 'promote', term: 7, configIndex: 42 });
@@ -92,13 +92,13 @@ describe('plan', () => {
     );
   });
 
-  it('names no time to plan again when time alone ends nothing', () => {
+  it('schedules no next check if time alone cannot change the plan', () => {
     const young = learner(4, { track: { ...STEADY, closeSinceMs: NOW_MS - 3_000 } });
     expect(planned([...VOTERS, young], { paused: true }).full.nextCheckAtMs).toBeNull();
     expect(planned([...VOTERS, learner(4, { answers: false })]).full.nextCheckAtMs).toBeNull();
   });
 
-  it('plans nothing new before the moment that it names, if only time passes', { tags: 'campaign' }, () => {
+  it('does not change before nextCheckAtMs if only time passes', { tags: 'campaign' }, () => {
     const given = { maxAutoRemovals: 0, learnerStallMs: 1_000_000, failoverAfterMs: 30_000 };
     const early = [];
     for (const cluster of [...everyCluster(499), ...everyClusterWithLosses(499)]) {
@@ -116,12 +116,12 @@ describe('plan', () => {
     expect(planned([...VOTERS, learner(4, { track: { ...STEADY, lastRoundMs: 1_000 } })]).promoted).toEqual([4]);
   });
 
-  it('promotes one at a time, the closest first', () => {
+  it('promotes one learner at a time, the one with the least lag first', () => {
     const members = [...VOTERS, learner(4, { match: 9_990 }), learner(5), learner(6)];
     expect(planned(members)).toMatchObject({ promoted: [5], holds: ['4 next', '6 next'] });
   });
 
-  it('keeps a learner a learner when there are as many voters as wanted', () => {
+  it('promotes no learner when there are as many voters as wanted', () => {
     expect(planned([...VOTERS, learner(4)], { activeSize: 3 })).toMatchObject({ promoted: [], holds: ['4 size'] });
     expect(planned([...VOTERS, learner(4)], { activeSize: 5 })).toMatchObject({ promoted: [4] });
   });
@@ -159,7 +159,7 @@ describe('plan', () => {
       [4],
     ],
     ['the automation’s own never joins for being in sync', { origin: 'automation' }, {}, []],
-  ])('goes by the triggers: %s', (_what, rest, given, promoted) => {
+  ])('follows the promotion triggers: %s', (_what, rest, given, promoted) => {
     expect(planned([...VOTERS, learner(4, rest)], given).promoted).toEqual(promoted);
   });
 
@@ -176,7 +176,7 @@ describe('plan', () => {
     }
   });
 
-  it('promotes while a voter is silent, since that gains a voter that answers', () => {
+  it('promotes while a voter is unreachable, since that adds a working voter', () => {
     const { promoted, full } = planned([voter(1), voter(2), voter(3, { answers: false }), learner(4)]);
     expect(promoted).toEqual([4]);
     expect(full.slack).toBe(0);

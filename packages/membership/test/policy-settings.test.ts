@@ -12,7 +12,7 @@ import {
 import { policy } from './views.js';
 
 describe('policy settings', () => {
-  it('are read as name=value, put over the present ones, and removed with default', () => {
+  it('are parsed as name=value, override the current ones, and are reset by the value default', () => {
     const words = ['failoverAfter=2s', 'maxLearners=4', 'activeSize=auto', 'autoPromote=join,size', 'paused=on'];
     expect(parsePolicySettings(words, { maxReaders: 2, maxLearners: 1 })).toEqual({
       ok: true,
@@ -28,7 +28,7 @@ describe('policy settings', () => {
     expect(parsePolicySettings(['maxLearners=default'], { maxLearners: 1 })).toEqual({ ok: true, settings: {} });
   });
 
-  it('are printed so that they are read again as they were', () => {
+  it('round-trip through their text form', () => {
     const whole = policy({ activeSize: 3, stabilizationTimeMs: 90_500, warmReserve: true, spreadBy: 'none' });
     const words = formatPolicySettings(whole);
     expect(words).toHaveLength(policySettingNames().length);
@@ -64,12 +64,12 @@ describe('policy settings', () => {
     expect(parsePolicySettings(['maxReaders=1', 'maxReaders=2'])).toMatchObject({ field: 'maxReaders' });
   });
 
-  it('do not take an inherited name for one of theirs', () => {
+  it('do not accept the name of an inherited object property', () => {
     expect(parsePolicySettings(['paused=constructor'])).toMatchObject({ ok: false, field: 'paused' });
     expect(parsePolicySettings(['constructor=1'])).toMatchObject({ ok: false, field: 'constructor' });
   });
 
-  it('know all triggers and none', () => {
+  it('accept all and none as triggers', () => {
     expect(parseTriggers('all')).toEqual({ join: true, size: true, failover: true });
     expect(parseTriggers('none')).toEqual({ join: false, size: false, failover: false });
     expect(parseTriggers('')).toBeUndefined();
@@ -78,7 +78,7 @@ describe('policy settings', () => {
 });
 
 describe('durations', () => {
-  it('are read as they are printed, whatever they are', () => {
+  it('round-trip through their text form', () => {
     fc.assert(
       fc.property(fc.nat({ max: 30 * 24 * 3_600_000 }), (durationMs) => {
         expect(parseDuration(formatDuration(durationMs))).toBe(durationMs);
@@ -86,7 +86,7 @@ describe('durations', () => {
     );
   });
 
-  it('are read from any text without harm: a whole number of milliseconds, or nothing', () => {
+  it('parse from any text to whole milliseconds or undefined', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.stringMatching(/^[0-9hms.]{0,12}$/)), (text) => {
         const parsed = parseDuration(text);
@@ -117,7 +117,10 @@ describe('durations', () => {
     expect(parseDuration(formatDuration(durationMs))).toBe(durationMs);
   });
 
-  it.each(['', '5', 's', '-5s', '5 s', '1m5', '.s', '1d', '5S', 'Infinity', '1e3s', '1s.'])('%j is none', (text) => {
-    expect(parseDuration(text)).toBeUndefined();
-  });
+  it.each(['', '5', 's', '-5s', '5 s', '1m5', '.s', '1d', '5S', 'Infinity', '1e3s', '1s.'])(
+    '%j is not a duration',
+    (text) => {
+      expect(parseDuration(text)).toBeUndefined();
+    },
+  );
 });

@@ -70,7 +70,7 @@ describe('policy', () => {
     expect(result).toMatchObject({ ok: false, field, text: expect.stringMatching(new RegExp(`^${name} (must|is) `)) });
   });
 
-  it('refuses a duration in the words in which it was set', () => {
+  it('reports an invalid duration in the notation that operators write', () => {
     const textOf = (given: Partial<Policy>): string => {
       const result = resolvePolicy(given);
       return result.ok ? '' : result.text;

@@ -24,7 +24,7 @@ it('the example of the README is the one that runs here, and prints what it says
   ]);
 });
 
-it('the second example reserves a standby for a silent voter, and activates it', async () => {
+it('the second example reserves a standby for an unreachable voter, and activates it', async () => {
   expect(await printed('replace-silent-voter')).toEqual([
     '2 of 3 voters answer; quorum 2, spare voters 0',
     'reserve standby s1 (000000000000004d): n3 (0000000000000003) has been unreachable for 100ms',

@@ -24,13 +24,13 @@ it('names the members that it could not compare', () => {
   expect(advice(up('a', 3, 40))).toMatch(/Start 2 of x, y and z.*last term 3, last index 40.*x, y and z is unknown/s);
 });
 
-it('chooses nobody if a survivor does not report its last term', () => {
+it('recommends no member if a survivor does not report its last term', () => {
   const members = [up('a', 3, 40), { ...up('b', 0, 0), logEnd: undefined }];
   expect(chosen(...members)).toBeUndefined();
   expect(advice(...members)).toMatch(/--dry-run.*b, x, y and z is unknown/);
 });
 
-it('chooses nobody if the most recent log has no usable state', () => {
+it('recommends no member if the most recent log has no usable state', () => {
   expect(chosen(up('a', 3, 39), up('b', 3, 40, true))).toBeUndefined();
 });
 

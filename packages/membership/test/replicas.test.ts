@@ -25,7 +25,7 @@ describe('replicas', () => {
     ['aabbcc', 3],
     ['aaabab', 5],
   ])(
-    'in the zones %s, with at most %i voters, reach the best voters from any, at any number',
+    'in the zones %s, with at most %i voters, converge on the best voters from any start and scale',
     { tags: 'campaign' },
     (zones, most) => {
       for (const voting of [1, 3, 5].flatMap((size) => subsets(zones.length, size))) {
@@ -68,7 +68,7 @@ describe('replicas', () => {
     expect(ordinalsOf(votersOf(cluster.view))).toEqual([0]);
   });
 
-  it('give a voter that stops the standby that was kept for one that is down', () => {
+  it('reassign a standby from a voter that is down to one that is leaving', () => {
     const down = view([pod(0), pod(1, silentFor(2_000)), pod(2)], {
       standbys: [standby(20, { ordinal: 3 })],
       ...scaledTo(4),
@@ -126,7 +126,7 @@ describe('a rollout', () => {
     return check.ok ? '' : check.text;
   }
 
-  it('goes on while a voter may fail, whatever learners and standbys do', () => {
+  it('continues while the cluster survives a failure, whatever learners and standbys do', () => {
     expect(waits(3, [pod(0), pod(1), pod(2)], 3, scaledTo(3))).toBe('');
     expect(waits(9, [pod(0), pod(1), pod(2), learner(9, { match: 0 })], 3, scaledTo(5))).toBe('');
     expect(waits(0, [pod(0), pod(1), pod(2), pod(3, DOWN), pod(4)], 5, scaledTo(7, 5))).toBe('');

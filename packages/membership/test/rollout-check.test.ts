@@ -30,7 +30,7 @@ describe('a rollout', () => {
     expect(ask(voters(3, 0), 3, {}, { outgoingVoters: [1] })).toBe(waits('the voters are being changed'));
   });
 
-  it('takes a voter that answers and cannot write for down', () => {
+  it('treats a voter that answers but cannot write as down', () => {
     expect(ask([voter(1, { fault: 'disk-stalled' }), voter(2), voter(3)], 3)).toBe(waits(`${n(1)} is down`));
   });
 
@@ -61,7 +61,7 @@ describe('a rollout', () => {
   });
 });
 
-describe('the voter that is let through for clients', () => {
+describe('the voter that is kept ready for clients', () => {
   const TWO_DOWN = waits(`${n(4)} is down, ${n(5)} is down`);
 
   it('has the lowest ordinal of all that work', () => {

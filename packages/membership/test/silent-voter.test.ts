@@ -41,13 +41,13 @@ describe('the swap of a voter', () => {
     expect(planned([...voters(5, { 5: { draining: true, ...DUE } }), learner(6)], FIVE).does).toEqual(['promote 6']);
   });
 
-  it('makes the next swap wait, and both of its members are told', () => {
+  it('delays the next swap, with a hold for both of its members', () => {
     const { does, holds } = planned([...voters(5, { 4: silentFor(30_000), 5: DUE }), learner(6), learner(7)], FIVE);
     expect(does).toEqual(['swap 4 for 6']);
     expect(holds.filter((held) => held.endsWith('next'))).toEqual(['5 next', '7 next']);
   });
 
-  it('makes an activation wait, and the standby is told', () => {
+  it('delays an activation, with a hold for the standby', () => {
     const reservation = { token: 1, term: 7, purpose: 'failover', forMemberId: 5 } as const;
     const members = [...voters(5, { 4: silentFor(30_000), 5: DUE }), learner(6)];
     const { does, full } = planned(members, FIVE, { standbys: [standby(9, { reservation })] });
@@ -93,7 +93,7 @@ describe('a voter that nothing replaces', () => {
     ]);
   });
 
-  it('is not removed while the length of its silence is unknown', () => {
+  it('is not removed while the length of its outage is unknown', () => {
     expect(planned(voters(5, { 5: { answers: false } }), FIVE).does).toEqual([]);
     expect(planned(voters(5, { 5: { answers: false, lost: true } }), FIVE).does).toEqual([]);
   });

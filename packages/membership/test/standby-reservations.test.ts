@@ -27,14 +27,14 @@ describe('a reservation', () => {
     expect(holdsOf(full, 0)).toEqual([heldFor(8, 5), heldFor(9, 4)]);
   });
 
-  it('serves one place only', () => {
+  it('fills only one vacancy', () => {
     const standbys = [reserved(8, 'failover', 4)];
     expect(holdsOf(planned(TWO_SUSPECTS, { activeSize: 5 }, { standbys }).full, 5)).toContain(
       `no-standby: ${n(5)} has been unreachable for 2s; no standby can be activated: 1 reserved for another place`,
     );
   });
 
-  it('is released if a standby with a lower id has one for the same place', () => {
+  it('is released if a standby with a lower id is reserved for the same vacancy', () => {
     const standbys = [reserved(9, 'size', 0), reserved(8, 'size', 0)];
     expect(planned(PAIR, { activeSize: 3 }, { standbys }).does).toEqual(['release 9', 'activate 8 size 0']);
   });
@@ -61,7 +61,7 @@ describe('a standby', () => {
     expect(full.actions.at(-1)).toMatchObject({ type: 'activate', token: 109, purpose, forMemberId: 3, text });
   });
 
-  it('is not reserved for a voter whose replacement votes, but for the place that is missing', () => {
+  it('is reserved for the vacancy, not for a voter whose replacement already votes', () => {
     const members = [...PAIR, voter(3, { replaces: 2 })];
     expect(planned(members, { activeSize: 3 }, { standbys: [standby(9)] }).does).toEqual(['reserve 9 size 0']);
   });
@@ -84,7 +84,7 @@ describe('a standby', () => {
     ]);
   });
 
-  it('comes for a silent voter only with the trigger failover', () => {
+  it('replaces an unreachable voter only with the trigger failover', () => {
     const members = [...PAIR, voter(3, SUSPECT)];
     const withFailover = (failover: boolean) => {
       const autoPromote = { join: true, size: !failover, failover };

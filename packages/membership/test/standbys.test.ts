@@ -13,7 +13,7 @@ describe('standbys', () => {
     expect(planned(PAIR, given, { standbys }).does).toEqual(['activate 8 size 0']);
   });
 
-  it('are not activated for a place to which a learner is on its way', () => {
+  it('are not activated for a vacancy that a learner is about to fill', () => {
     const started = learner(3, { origin: 'automation', started: false, ...silentFor(2_000), addedAtMs: 998_000 });
     expect(planned([...PAIR, started], { activeSize: 3 }, { standbys: [standby(9)] }).does).toEqual([]);
   });
@@ -23,7 +23,7 @@ describe('standbys', () => {
     expect(planned(PAIR, { activeSize: 3 }, { standbys }).does).toEqual(['release 9', 'reserve 9 size 0']);
   });
 
-  it('are not taken, and fix no size, while they are not trusted', () => {
+  it('are not used, and do not set activeSize, while they are untrusted', () => {
     const standbys = [standby(9, { untrusted: 'it has proved nothing' })];
     const { does, full } = planned(PAIR, { activeSize: 3 }, { standbys });
     expect([does, full.holds[0]?.text]).toEqual([[], expect.stringContaining('1 not approved')]);
@@ -32,7 +32,7 @@ describe('standbys', () => {
     expect(planned(PAIR, { activeSize: 3 }, { standbys: reserved }).does).toEqual(['release 9']);
   });
 
-  it('are never taken when they are standby-only, drained, away or of another protocol', () => {
+  it('are never used when they are standby-only, drained, disconnected or of another protocol', () => {
     const standbys = [
       standby(5, { standbyOnly: true }),
       standby(6, { drained: true }),
@@ -70,7 +70,7 @@ describe('standbys', () => {
     });
   });
 
-  it('are activated though learners that fell silent are as many as maxLearners', () => {
+  it('are activated even if there are maxLearners unreachable learners', () => {
     const standbys = [standby(9, { reservation: RESERVED })];
     const dead = [11, 12, 13, 14].map((id) => learner(id, silentFor(60_000)));
     expect(planned([...PAIR, ...dead], { activeSize: 3 }, { standbys }).does).toEqual(['activate 9 size 0']);
@@ -99,7 +99,7 @@ describe('standbys', () => {
     expect(later.full.nextCheckAtMs).toBe(1_000_001);
   });
 
-  it('fix activeSize at the voters that there are and that are joining, started or not, when the first registers', () => {
+  it('set activeSize to the number of current and joining voters when the first one registers', () => {
     const joining = learner(4, { promotion: 'join', match: 0, started: false });
     const standbys = [standby(9)];
     expect(planned([...PAIR, voter(3)], {}, { standbys }).does).toEqual(['size 3']);
@@ -107,7 +107,7 @@ describe('standbys', () => {
     expect(planned([...PAIR, voter(3)], { activeSize: 3 }, { standbys }).does).toEqual([]);
   });
 
-  it('never fix it at an even number, nor for a machine that an operator took out, nor at one voter less for a drain', () => {
+  it('never set activeSize to an even number, lower it for a drain, or set it while they are drained', () => {
     const standbys = [standby(9)];
     expect(planned(PAIR, {}, { standbys }).does).toEqual(['size 3']);
     expect(planned(PAIR, {}, { standbys: [standby(9, { drained: true })] }).does).toEqual([]);
@@ -126,7 +126,7 @@ describe('standbys', () => {
     );
   });
 
-  it('check in fast when reserved, and the more rarely the more there are', () => {
+  it('report more often when reserved, and less often the more there are', () => {
     const rules = policy();
     expect(standbyCheckIntervalMs(standby(9), 1, rules)).toBe(5_000);
     expect(standbyCheckIntervalMs(standby(9), 10, rules)).toBe(5_000);

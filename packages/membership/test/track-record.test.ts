@@ -19,8 +19,8 @@ const look = (
   lastIndex = 1_000,
 ): MemberHealth => trackMember(track, observation, { ...CONTEXT, lastIndex }, nowMs);
 
-describe('the record of a track', () => {
-  it('lets a new leader with another clock continue to count a silence', () => {
+describe('a track record', () => {
+  it('lets a new leader with a different clock continue timing an outage', () => {
     const old = look(look(undefined, UP, 500_000), DOWN, 520_000);
     const record = JSON.parse(JSON.stringify(saveTrack(old, 525_000)));
     expect(record).toEqual({ quietForMs: 5_000, silentForMs: 5_000, fallsAgoMs: [5_000] });
@@ -29,13 +29,13 @@ describe('the record of a track', () => {
     expect(next).toMatchObject({ quietSinceMs: 65_000, silentSinceMs: 65_000, falls: [65_000] });
   });
 
-  it('does not restore how close a member was', () => {
+  it('does not restore closeSinceMs', () => {
     const close = look(undefined, UP, 0);
     expect(close.closeSinceMs).toBe(0);
     expect(look(restoreTrack(saveTrack(close, 9_000), 9_000), UP, 10_000).closeSinceMs).toBe(10_000);
   });
 
-  it('is written anew when a silence or a down-time begins or ends, and not for growing older', () => {
+  it('is rewritten when an outage or a down-time begins or ends, not as time passes', () => {
     const up = look(undefined, UP, 0);
     expect(isTrackNews(undefined, up)).toBe(false);
     const down = look(up, DOWN, 1_000);
@@ -48,21 +48,21 @@ describe('the record of a track', () => {
   });
 });
 
-describe('a track', () => {
-  it('keeps the last eight falls, and a fall is only after an answer', () => {
+describe('member health', () => {
+  it('keeps the last eight outages, counting one only after the member has answered', () => {
     let track = look(undefined, DOWN, 0);
     for (let round = 1; round <= 10; round++) track = look(look(track, UP, round * 10), DOWN, round * 10 + 5);
     expect(track.falls).toEqual([35, 45, 55, 65, 75, 85, 95, 105]);
     expect(look(track, DOWN, 200).falls).toEqual(track.falls);
   });
 
-  it('counts an unbroken silence from its own start, and a down-time from the first', () => {
+  it('times the current outage from its own start, and the down-time from the first outage', () => {
     const flickered = look(look(look(undefined, DOWN, 0), UP, 5_000), DOWN, 8_000);
     expect(flickered).toMatchObject({ quietSinceMs: 8_000, silentSinceMs: 0 });
     expect(look(flickered, UP, 9_000).quietSinceMs).toBeNull();
   });
 
-  it('sees progress in entries, in bytes of a snapshot, and in being close', () => {
+  it('counts new entries, snapshot bytes and being caught up as progress', () => {
     const behind = { ...UP, match: 10 };
     const start = look(undefined, behind, 0);
     expect(look(start, behind, 100).progressAtMs).toBe(0);
@@ -73,7 +73,7 @@ describe('a track', () => {
     expect(look(look(start, sending, 100), sending, 200).progressAtMs).toBe(100);
   });
 
-  it('starts its estimate anew with each way of catching up', () => {
+  it('restarts its estimate when the replication state changes', () => {
     const start = look(undefined, { ...UP, match: 10 }, 0);
     expect(start.catchUp).toEqual({ replication: 'replicate', sinceMs: 0, lag: 990, sentBytes: 0 });
     expect(look(start, { ...UP, match: 400 }, 100).catchUp).toEqual(start.catchUp);

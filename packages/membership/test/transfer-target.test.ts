@@ -8,7 +8,7 @@ describe('transfer target', () => {
     expect(pickTransferTarget(behind)).toEqual({ ok: true, id: 3 });
   });
 
-  it('is never a learner, a reader, a silent voter, one in a snapshot, or the leader itself', () => {
+  it('is never a learner, a reader, an unreachable voter, one in a snapshot, or the leader itself', () => {
     const nobody = view([
       voter(1),
       learner(2),

@@ -37,7 +37,7 @@ describe('a vote among replicas', () => {
     expect(planWith(pods([0, 2, 3, 4]), { ordinal: 1 }).does).toEqual(['remove 4 over-size']);
   });
 
-  it('moves alone, and its standby is activated as soon as it is reserved', () => {
+  it('moves one at a time, and its standby is activated as soon as it is reserved', () => {
     const members = pods([0, 3, 4]);
     const standbys = [standby(8, { ordinal: 1 }), standby(9, { ordinal: 2 })];
     expect(fateOf(3, members, THREE, { standbys, ...REPLICAS })).toEqual([

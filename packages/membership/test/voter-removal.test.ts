@@ -7,7 +7,7 @@ const DRAINED = { draining: true };
 const DOWN = silentFor(1_000);
 const PINNED = { pinned: true };
 
-describe('the slack keeps a voter', () => {
+describe('the failure tolerance blocks the removal of a voter', () => {
   it('if the others would be no quorum', () => {
     expect(fateOf(2, voters(5, { 2: DRAINED, 4: DOWN, 5: DOWN }))).toEqual([
       'slack | n2 stays: of the other voters, too few answer to be a quorum without it',
@@ -30,14 +30,14 @@ describe('the slack keeps a voter', () => {
     expect(fateOf(3, voters(3), { activeSize: 2 })).toEqual(['slack | n3 stays: without it no other voter could fail']);
   });
 
-  it('but not one whose removal leaves the slack as it is, however low', () => {
+  it('unless the removal leaves the tolerance unchanged, however low', () => {
     expect(planned(voters(6, { 5: DOWN, 6: DOWN }), { activeSize: 5 }).does).toEqual(['remove 6 over-size']);
     expect(
       planned(voters(8, { 7: { ...PINNED, ...DOWN }, 8: { ...PINNED, ...DOWN } }), { activeSize: 5 }).does,
     ).toEqual(['remove 6 over-size']);
   });
 
-  it('but not for a snapshot that another voter is being sent, unless it leaves', () => {
+  it('during a snapshot to another voter only if it is leaving', () => {
     const sent = { replication: 'snapshot' } as const;
     expect(planned(voters(4, { 2: sent, 3: sent, 4: DRAINED })).does).toEqual(['remove 4 drained']);
     const leaves = { leaving: { waitsUntilMs: NOW_MS, stops: false } };
@@ -129,11 +129,11 @@ describe('of more voters than activeSize', () => {
     expect(planned(voters(4, changes), { activeSize: 3 }, { leaderId }).does).toEqual([does]);
   });
 
-  it('the one of two that does not lead goes', () => {
+  it('of two voters, the follower is removed', () => {
     expect(planned(voters(2), { activeSize: 1 }, { leaderId: 2 }).does).toEqual(['remove 1 over-size']);
   });
 
-  it('two go at once only from three to one', () => {
+  it('two are removed at once only from three to one', () => {
     expect(fateOf(3, voters(3), { activeSize: 1 })).toEqual([
       'remove 2,3 over-size, counted | remove n3 and n2: there are 3 voters, and activeSize is 1',
     ]);
@@ -142,7 +142,7 @@ describe('of more voters than activeSize', () => {
     expect(planned(voters(3, { 3: PINNED }), { activeSize: 1 })).toMatchObject({ does: [], holds: ['2 two-voters'] });
   });
 
-  it('a replica goes uncounted, and the text says where the size comes from', () => {
+  it('removing a replica does not count against maxAutoRemovals, and the text explains the size', () => {
     const members = voters(4, { 1: replica(0), 2: replica(1), 3: replica(2), 4: replica(3) });
     const text = 'remove 4 over-size | remove n4: there are 4 voters, and activeSize is 3 (it follows the replicas';
     expect(fateOf(4, members, { activeSize: 3 }, { replicas: { count: 4, maxVoters: 3 } })).toEqual([`${text})`]);
@@ -150,7 +150,7 @@ describe('of more voters than activeSize', () => {
   });
 });
 
-it('of voters that all answer, one that keeps falling silent is the one too many', () => {
+it('if all answer, a flapping voter is the one to be removed', () => {
   const falls = [50_000, 40_000, 30_000].map((agoMs) => NOW_MS - agoMs);
   const members = voters(4, { 2: { track: { ...STEADY, falls } } });
   expect(planned(members, { activeSize: 3 }).does).toEqual(['remove 2 over-size']);

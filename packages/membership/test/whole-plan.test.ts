@@ -8,7 +8,7 @@ const TRIO = [...PAIR, voter(3)];
 const DOWN = silentFor(20_000);
 const FULL = { ...DOWN, fault: 'disk-full' } as const;
 
-describe('a plan that may do nothing', () => {
+describe('a plan in which all actions are blocked', () => {
   const NO_QUORUM = 'leadership-unconfirmed: no quorum has just answered this leader';
   const IN_FLIGHT = 'config-in-flight: another change of the configuration is under way';
   // One is ready to be promoted, and one will be by time alone.
@@ -30,7 +30,7 @@ describe('a plan that may do nothing', () => {
     ['nothing-committed: nothing is committed in term 7 yet', TRIO, { committedInTerm: false }],
     [IN_FLIGHT, TRIO, { configInFlight: true }],
     [IN_FLIGHT, TRIO, { outgoingVoters: [1] }],
-  ])('says why, and names no time: %s', (why, members, rest) => {
+  ])('gives the reason, and schedules no next check: %s', (why, members, rest) => {
     const { full } = planned([...members, ...LEARNERS], {}, rest);
     expect(full).toMatchObject({ actions: [], nextCheckAtMs: null });
     expect(holdsOf(full, 0)).toEqual([why]);
@@ -57,7 +57,7 @@ describe('a plan', () => {
     expect(planned([...members, learner(6)], { activeSize: 5 }).does).toEqual(['swap 5 for 6']);
   });
 
-  it('shrinks no further than to the slack that activeSize tolerates', () => {
+  it('does not shrink below the failure tolerance of activeSize', () => {
     const members = [...[1, 2, 3, 4, 5, 6].map((id) => voter(id)), voter(7, { ...silentFor(2_000), pinned: true })];
     const { does, holds } = planned(members, { activeSize: 5 });
     expect(does).toEqual([]);
@@ -78,14 +78,14 @@ describe('a plan', () => {
     expect([does, holds]).toEqual([[action], ['5 manual']]);
   });
 
-  it('explains why a voter that answers adds nothing to the slack', () => {
+  it('explains why a voter that answers adds no failure tolerance', () => {
     expect(planned([...PAIR, voter(3, { recovering: true })]).full.explain).toEqual([
       '3 of 3 voters answer; quorum 2, spare voters 0',
       `${n(3)} counts in no quorum until it has refetched its log`,
     ]);
   });
 
-  it('names no time for a standby that is connected', () => {
+  it('schedules no next check for a connected standby', () => {
     expect(planned(TRIO, { activeSize: 3 }, { standbys: [standby(9)] }).full.nextCheckAtMs).toBeNull();
   });
 });

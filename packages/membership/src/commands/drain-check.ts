@@ -48,7 +48,7 @@ export function checkLeaving(view: ClusterView, voter: MemberView, policy: Polic
   );
 }
 
-/** If an operator added the replacement, that command stands: the replacement must be removed first. */
+/** Checks whether a drain may be cancelled. If an operator added a replacement, that must be removed first. */
 export function checkDrainCancel(view: ClusterView, id: number): CheckResult {
   const member = findMember(view, id);
   if (member === undefined) return refuse('not-found', `no ${describeMember({ id, name: '' })}`);

@@ -1,6 +1,6 @@
 /**
- * Checks whether this member may be asked to leave. When it can go is the planner's decision. Only the last machine of a
- * cluster is refused, so that it does not wait for nobody.
+ * Checks whether this member may be asked to leave. When it can go is the planner's decision. Only the last machine of
+ * a cluster is refused, since it would wait for a successor in vain.
  */
 import { isAtHand, isComing } from '../planner/leave.js';
 import { triggersOf } from '../planner/promotion.js';

@@ -2,7 +2,7 @@
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember } from '../view/cluster-view.js';
 
-/** `ownId`: the member that may keep its own URLs; 0 for none. */
+/** Checks the URLs against those of all members except `ownId`; 0 for none. */
 export function checkPeerUrls(view: ClusterView, peerUrls: readonly string[], ownId: number): CheckResult {
   if (peerUrls.length === 0) return refuse('peer-urls-invalid', 'a member needs at least one peer URL');
   if (new Set(peerUrls).size < peerUrls.length) {

@@ -14,11 +14,14 @@ export interface ReplaceRequest {
   /** The new member's id. */
   readonly id: number;
   readonly peerUrls: readonly string[];
-  /** The voter that it replaces. */
+  /** The id of the voter to replace. */
   readonly replaces: number;
 }
 
-/** Allowed while voters are down too, since the new member is added as a learner. */
+/**
+ * Checks whether a new member may replace a voter. Allowed while voters are down too, since the new member is added as
+ * a learner.
+ */
 export function checkReplace(view: ClusterView, request: ReplaceRequest, policy: Policy): CheckResult {
   const replaceable = checkReplaceable(view, request.replaces);
   if (!replaceable.ok) return replaceable;
@@ -28,8 +31,8 @@ export function checkReplace(view: ClusterView, request: ReplaceRequest, policy:
 }
 
 /**
- * If no machine is named, one that is already there must be able to come: a standby, or a learner that may be promoted
- * without a command. Otherwise this would be a drain, which may end with one voter less.
+ * Checks whether a voter may be replaced without naming a new machine. That needs a standby, or a learner that can be
+ * promoted automatically. Otherwise this would be a drain, which may end with one voter less.
  */
 export function checkReplaceByStandby(view: ClusterView, id: number, policy: Policy): CheckResult {
   const replaceable = checkReplaceable(view, id);

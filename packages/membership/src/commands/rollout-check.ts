@@ -1,7 +1,7 @@
 /**
- * Checks whether a rollout may stop the next machine, for one that has just started and would let it go on by being
- * ready. It must wait while the loss of a voter would cost the quorum or the only copy of the data, unless waiting
- * cannot change that, as with one or two machines. It must also wait if the machine is meant to vote, and cannot.
+ * Checks whether a machine that has just started may report ready, which lets a rolling update stop the next one. It
+ * must wait while the loss of a voter would cost the quorum or the only copy of the data, unless waiting cannot change
+ * that, as with one or two machines. It must also wait if the machine is meant to vote, and cannot.
  *
  * Clients go to ready machines only. So one voter is always let through, also if all machines have restarted.
  */

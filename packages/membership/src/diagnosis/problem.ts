@@ -7,7 +7,7 @@ import { describeMember } from '../view/cluster-view.js';
 import { describeFault, type MemberFault } from '../view/fault.js';
 
 export interface Problem {
-  /** A stable name of the kind. Later releases add more. */
+  /** A stable identifier of the kind of problem. Later releases add more. */
   readonly code: string;
   /** `critical`: writes are refused or data is at risk. `warning`: it needs attention. `info`: it needs no action. */
   readonly severity: string;
@@ -163,7 +163,10 @@ const KINDS = {
 /** A member, by its id, or a standby, by its registration. */
 type Machine = { readonly name: string } & ({ readonly id: number } | { readonly registration: string });
 
-/** `machine` is null for a problem of the whole cluster. `detail` is added to the text, such as a cause. */
+/**
+ * Creates a problem with the severity, text and remedy of its code. `machine` is null for a problem of the whole
+ * cluster. `detail` is added to the text, such as a cause.
+ */
 export function problemOf(code: keyof typeof KINDS, machine: Machine | null, detail = ''): Problem {
   const [severity, says, remedy] = KINDS[code];
   const sentence = machine === null ? says : `${labelOf(machine)} ${says}`;
@@ -182,7 +185,9 @@ function labelOf(machine: Machine): string {
   return 'id' in machine ? machine.name || describeMember(machine) : `standby ${machine.name}`;
 }
 
-/** The most severe come first. If several observers report one problem of a member, the first report is kept. */
+/**
+ * Sorts problems, the most severe first. If several observers report one problem of a member, the first report is kept.
+ */
 export function rankProblems(problems: readonly Problem[]): Problem[] {
   const rank = ({ severity }: Problem): number => (SEVERITIES as readonly string[]).indexOf(severity);
   const isFirst = ({ code, memberId }: Problem, at: number): boolean =>

@@ -18,7 +18,10 @@ export interface RecoveryCandidate {
   readonly name: string;
   readonly isVoter: boolean;
   readonly answers: boolean;
-  /** Undefined if the member does not report it. Ignored unless the member answers, since it may be outdated. */
+  /**
+   * The end of the member's log; undefined if the member does not report it. Ignored unless the member answers, since
+   * it may be outdated.
+   */
   readonly logEnd: LogEnd | undefined;
 }
 
@@ -26,7 +29,10 @@ const CHECK_PEERS = 'check that the members reach each other at their peer URLs,
 const BUMP = '--bump-revision 1000000000';
 const ORDER = 'the highest last term, and among those the highest last index';
 
-/** The steps to take, in order. `members` are all members of the cluster. */
+/**
+ * The steps, in order, that an operator should take for a cluster without a leader. `members` are all members of the
+ * cluster.
+ */
 export function recoveryAdvice(members: readonly RecoveryCandidate[]): string[] {
   const voters = members.filter(({ isVoter }) => isVoter);
   if (voters.length === 0) return [`If it stays so, ${CHECK_PEERS}`];

@@ -1,4 +1,4 @@
-/** The problems that cost nothing now, and would show only when something else fails. */
+/** Finds problems that do no harm yet, but would when something else fails. */
 import { shortfallsOf } from '../fitness/shortfall.js';
 import { describeReasons, verdictOf } from '../fitness/verdict.js';
 import type { Policy } from '../policy/policy.js';

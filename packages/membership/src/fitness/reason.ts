@@ -2,13 +2,13 @@
 
 export interface VerdictReason {
   /**
-   * `not-connected`, `not-approved`, `fault`, `version`, `disk`, `memory`, `setting`, `inbound-link`, `outbound-link`,
-   * `not-checked` or `earlier-release`. Later releases add more.
+   * The kind of reason: `not-connected`, `not-approved`, `fault`, `version`, `disk`, `memory`, `setting`,
+   * `inbound-link`, `outbound-link`, `not-checked` or `earlier-release`. Later releases add more.
    */
   readonly code: string;
   /**
-   * `blocks`: it would fail as a voter now. `limits`: it would work now, but its security settings differ from the
-   * voters', so only an operator may give it a vote. `unknown`: something could not be checked.
+   * `blocks`: the machine would fail as a voter now. `limits`: it would work now, but its security settings differ from
+   * the voters', so only an operator may give it a vote. `unknown`: something could not be checked.
    */
   readonly effect: 'blocks' | 'limits' | 'unknown';
   readonly text: string;

@@ -39,7 +39,10 @@ const LIMITS = [
   ['maxTxnOps', '--max-txn-ops'],
 ] as const;
 
-/** Compares with the largest voter, so that one small voter does not hide the next. Empty if it was not inspected. */
+/**
+ * The ways in which a machine has less capacity or other limits than the voters. Compares with the largest voter, so
+ * that one small voter does not hide the next. Empty if the machine was not inspected.
+ */
 export function shortfallsOf(view: ClusterView, machine: Machine): Shortfall[] {
   const voters = view.members.filter(({ role }) => role === MemberRole.Voter);
   return shortfalls(compare(view, machine, voters), Math.max);
@@ -56,7 +59,10 @@ export function isWeakest(view: ClusterView, machine: Machine, voters: readonly 
   return shortfalls(compare(view, machine, voters), Math.min).length > 0;
 }
 
-/** True if its vote should move, since it would be full long before the others. `voters` may include the machine. */
+/**
+ * True if the machine's vote should move, since it would be full long before the others. `voters` may include the
+ * machine.
+ */
 export function isUndersized(view: ClusterView, machine: Machine, voters: readonly Machine[]): boolean {
   const comparison = compare(view, machine, voters);
   if (comparison === undefined) return false;

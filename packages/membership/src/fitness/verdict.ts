@@ -13,9 +13,9 @@ import { settingReasons } from './settings.js';
 
 export interface Verdict {
   readonly state: 'fit' | 'unfit' | 'unverified';
-  /** Empty if it is fit. If it is unfit, only the reasons for that. */
+  /** Why the machine is unfit or unverified; empty if it is fit. For an unfit one, only the disqualifying reasons. */
   readonly reasons: readonly VerdictReason[];
-  /** Null if it has not been inspected. */
+  /** When the machine was inspected; null if it has not been. */
   readonly checkedAtMs: number | null;
 }
 

@@ -11,14 +11,14 @@ interface Planned {
   /** The executor acts only while the cluster still has this term and this configuration. */
   readonly term: number;
   readonly configIndex: number;
-  /** What and why, for an operator. */
+  /** A description of the action and its reason, for an operator. */
   readonly text: string;
 }
 
 /** Makes these learners voters in one change: simple for one, joint for two. Changes the configuration. */
 export interface PromoteAction extends Planned {
   readonly type: 'promote';
-  /** Ascending. */
+  /** The learners to promote, in ascending order. */
   readonly memberIds: readonly number[];
 }
 
@@ -32,21 +32,21 @@ export interface SwapAction extends Planned {
 export type RemovalCause =
   /** There are more voters than `activeSize`. */
   | 'over-size'
-  /** It was silent for `removeDelayMs`. */
+  /** The member was unreachable for `removeDelayMs`. */
   | 'silent'
-  /** Its machine is back without its data, so this member never answers again. */
+  /** The member's machine is back without its data, or the member can never vote again. */
   | 'lost'
-  /** An operator drains it. */
+  /** An operator is draining the member. */
   | 'drained'
-  /** It leaves or is scaled away; or it is down, and would cost the quorum when such a voter stops. */
+  /** The member is leaving or scaled away; or it is down, and would cost the quorum when such a voter stops. */
   | 'left'
-  /** Its replacement votes. */
+  /** The member's replacement has become a voter. */
   | 'replaced'
-  /** The automation's own learner made no progress for `learnerStallMs`, or is down and not needed. */
+  /** A learner that the automation added made no progress for `learnerStallMs`, or is down and not needed. */
   | 'stalled'
-  /** It was added and has never started. */
+  /** The member was added and has never started. */
   | 'never-started'
-  /** The automation's own learner is no longer needed. */
+  /** A learner that the automation added is no longer needed. */
   | 'surplus';
 
 /**
@@ -55,10 +55,10 @@ export type RemovalCause =
  */
 export interface RemoveAction extends Planned {
   readonly type: 'remove';
-  /** Ascending; never the leader. */
+  /** The members to remove, in ascending order; never the leader. */
   readonly memberIds: readonly number[];
   readonly cause: RemovalCause;
-  /** It counts against `maxAutoRemovals`: the executor notes it in `ClusterView.removals`. */
+  /** Whether the removal counts against `maxAutoRemovals`. If so, the executor records it in `ClusterView.removals`. */
   readonly automatic: boolean;
 }
 
@@ -73,7 +73,7 @@ export interface ActivateAction extends Planned {
   readonly token: number;
   readonly purpose: StandbyPurpose;
   readonly forMemberId: number;
-  /** Kept in the new member's view; its origin is the automation. */
+  /** The new member's `MemberView.promotion`. Its `origin` is `automation`. */
   readonly promotion: PromotionKind;
   readonly triggers: Partial<PromoteTriggers>;
 }
@@ -93,10 +93,13 @@ export interface ReleaseAction extends Planned {
   readonly token: number;
 }
 
-/** Drops standbys that have been silent for `removeDelayMs`. Changes the registry. */
+/**
+ * Drops standbys that have been unreachable for `removeDelayMs`, or are disconnected and scaled away. Changes the
+ * registry.
+ */
 export interface ForgetAction extends Planned {
   readonly type: 'forget';
-  /** Ascending. */
+  /** The standbys to drop, in ascending order. */
   readonly registrationIds: readonly number[];
 }
 
@@ -106,7 +109,7 @@ export interface TransferAction extends Planned {
   readonly toId: number;
 }
 
-/** Raises an alarm, or lowers one whose cause is gone. */
+/** Raises an alarm, or clears one whose cause is gone. */
 export interface AlarmAction extends Planned {
   readonly type: 'alarm';
   readonly alarm: AlarmKind;
@@ -135,7 +138,10 @@ export type Action =
   | AlarmAction
   | FixSizeAction;
 
-/** A plan has at most one of these, and none together with a transfer of leadership. */
+/**
+ * An action that changes the Raft configuration. A plan has at most one of these, and none together with a transfer of
+ * leadership.
+ */
 export type ConfigAction = PromoteAction | SwapAction | RemoveAction | ActivateAction;
 
 export function changesConfig(action: Action): action is ConfigAction {

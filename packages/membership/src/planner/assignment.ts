@@ -55,7 +55,7 @@ export function suits(situation: Situation, learner: MemberView, need: Need): bo
   return fits && isHopeful(situation, learner);
 }
 
-/** It answers, or may soon: it was just added, or it makes progress. */
+/** Whether the learner answers, or may soon: it was just added, or it makes progress. */
 export function isHopeful({ view, policy, nowMs }: Situation, learner: MemberView): boolean {
   const isWaitedFor = nowMs < waitedForUntil(learner, policy, view.electionTimeoutMs);
   return isWaitedFor && !isLost(learner) && flappingUntil(learner, policy, nowMs) === null;

@@ -1,13 +1,13 @@
-/** Why something is not done: a closed reason and a text for the operator. */
+/** Why the planner is holding an action back. */
 import type { RefusalReason } from '../rules/member-check.js';
 
 export type HoldReason =
   | RefusalReason
   /** The automation is paused by policy. */
   | 'paused'
-  /** No trigger of the learner allows it: it waits for an operator's command. */
+  /** The learner is promoted only by an operator's command. */
   | 'manual'
-  /** It is kept for a voter that may fall silent. */
+  /** The learner is kept as a spare for a voter that becomes unreachable. */
   | 'spare'
   /** No quorum has answered this leader recently, or it is transferring leadership. */
   | 'leadership-unconfirmed'
@@ -15,29 +15,29 @@ export type HoldReason =
   | 'nothing-committed'
   /** Another change of the configuration is under way. */
   | 'config-in-flight'
-  /** It has not been close for the stabilization time. */
+  /** The learner has not stayed within `promoteMaxLag` for `stabilizationTimeMs`. */
   | 'not-stable'
-  /** Its last round of catching up took longer than an election timeout, or no round has finished yet. */
+  /** The learner's last round of catching up took longer than an election timeout, or no round has finished yet. */
   | 'slow'
-  /** It does not support the cluster's protocol version. */
+  /** The learner does not support the cluster's protocol version. */
   | 'protocol'
   /** The cluster has as many voters as it wants, or `activeSize` is `auto` and forbids it. */
   | 'size'
-  /** It could go, but another change goes first. */
+  /** The change is possible, but another one goes first. */
   | 'next'
-  /** It would lower the slack below what the rules allow. */
+  /** The removal would leave too little failure tolerance. */
   | 'slack'
-  /** A voter is silent, but not yet for `failoverAfterMs`. */
+  /** A voter is unreachable, but not yet for `failoverAfterMs`. */
   | 'suspect'
-  /** A member is silent, but not yet for `removeDelayMs` or `learnerStallMs`. */
+  /** A member is unreachable, but not yet for `removeDelayMs` or `learnerStallMs`. */
   | 'silent-delay'
-  /** A voter keeps falling silent. */
+  /** The member keeps becoming unreachable. */
   | 'flapping'
-  /** The policy has switched off the trigger that this needs. */
+  /** The promotion trigger that the change needs is turned off. */
   | 'trigger-off'
-  /** Its replacement is on its way. */
+  /** The member is waiting for its replacement to become a voter. */
   | 'replacing'
-  /** The automation has removed as many members within the window as it may. */
+  /** The automation has reached `maxAutoRemovals` within `removalWindowMs`. */
   | 'removal-limit'
   /** No other voter can lead. */
   | 'no-successor';
@@ -49,6 +49,6 @@ export interface Hold {
   readonly registrationId: number;
   readonly reason: HoldReason;
   readonly text: string;
-  /** When it may end by time alone, milliseconds; null if something must happen first. */
+  /** The time at which the hold may expire, in milliseconds; null if only a change in the cluster can end it. */
   readonly untilMs: number | null;
 }

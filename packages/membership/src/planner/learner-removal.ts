@@ -62,7 +62,10 @@ function planOne(
   return isOwn && !isKept ? planOwn(situation, assignments, member) : planOperators(situation, member);
 }
 
-/** It was swapped out, or activated for a move. No other learner of the automation has a trigger of its own. */
+/**
+ * Whether the learner was swapped out, or activated for a move. No other learner of the automation has a trigger of its
+ * own.
+ */
 function isFromSwapOrMove({ triggers }: MemberView): boolean {
   return triggers.join === false;
 }
@@ -82,7 +85,10 @@ function isSpare(situation: Situation, member: MemberView): boolean {
   return member.answers && (member.inspection === null || isWeaker);
 }
 
-/** It is down, and enough learners to fill every place have gone down since. The loss of a zone leaves fewer. */
+/**
+ * Whether the learner is down, and enough learners to fill every place have gone down since. The loss of a zone leaves
+ * fewer.
+ */
 function isSuperseded({ learners, voters }: Situation, { track: { quietSinceMs } }: MemberView): boolean {
   if (quietSinceMs === null) return false;
   const later = learners.filter(
@@ -99,13 +105,13 @@ function isLimited({ policy }: Situation, { answers, role }: MemberView): boolea
   return answers || role === MemberRole.Reader || policy.maxAutoRemovals === 0;
 }
 
-/** It cannot vote, and a standby waits for its place among the learners. */
+/** Whether the learner cannot vote, and a standby waits for its place among the learners. */
 function isInTheWay(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
   const isUsable = isHopeful(situation, member) && whyUnfit(situation.view, member) === undefined;
   return member.answers && !isUsable && blocksStandby(situation, assignments);
 }
 
-/** A replica that does not vote stands by, also if it founded the cluster and was swapped out. */
+/** Whether the member is a replica that should become a standby again, even if it was an initial member. */
 function isReturnedReplica({ ordinal, promotion, role, answers }: MemberView): boolean {
   return ordinal != null && role === MemberRole.Learner && promotion === 'auto' && answers;
 }

@@ -1,7 +1,7 @@
 /**
- * Removes a voter whose machine is about to stop. It waits for a successor if one is in sight, but not beyond its
- * patience. Then it goes even if that lowers the slack or leaves two voters: a voter that has stopped helps no quorum,
- * and still makes it larger. It never goes if the other voters would be no quorum without it.
+ * Removes a voter whose machine is about to stop. It waits for a successor if one is available, until `waitsUntilMs` at
+ * most. Then it goes even if that lowers the slack or leaves two voters: a voter that has stopped helps no quorum, and
+ * still makes it larger. It never goes if the other voters would be no quorum without it.
  */
 import { countsNow, toleranceWith } from '../rules/quorum.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
@@ -61,7 +61,7 @@ export function leaveMoments({ view, leaving, learners }: Situation): number[] {
   ];
 }
 
-/** Why it goes, for an operator. */
+/** Why the member leaves, for an operator. */
 export function describeLeave({ view }: Pick<Situation, 'view'>, member: MemberView): string {
   return isScaledAway(view, member) ? `the replicas are scaled to ${view.replicas?.count}` : 'it leaves';
 }
@@ -83,12 +83,12 @@ function successorOf(
   return awaited.has(voter.id) || isReconnecting ? 'a standby' : undefined;
 }
 
-/** It answers, or was activated just now. */
+/** Whether the learner answers, or was activated just now. */
 export function isComing({ view, nowMs }: Situation, learner: MemberView): boolean {
   return learner.answers || (!learner.started && nowMs - learner.addedAtMs < TO_BEGIN * view.electionTimeoutMs);
 }
 
-/** It can be activated, or will be as soon as it has found this leader. */
+/** Whether the standby can be activated, or will be as soon as it has found this leader. */
 export function isAtHand(situation: Situation, standby: StandbyView): boolean {
   const { view, policy, nowMs } = situation;
   const connected = standby.connected || nowMs - standby.lastSeenMs < TO_RECONNECT * view.electionTimeoutMs;

@@ -15,7 +15,7 @@ export interface Need {
   readonly purpose: StandbyPurpose;
   /** The voter that needs a replacement; 0 for a place that is empty. */
   readonly forMemberId: number;
-  /** It may be acted on now. */
+  /** Whether the need may be acted on now. */
   readonly due: boolean;
   /** When it may be acted on; null if it is due already. */
   readonly dueAtMs: number | null;

@@ -27,7 +27,7 @@ export function planOverSize(situation: Situation): Step {
   const members: [MemberView, ...MemberView[]] = both ? [worst, second] : [worst];
   const text = `remove ${members.map(describeMember).join(' and ')}: ${describeSize(situation)}`;
   const slackFloor = toleranceOf(target);
-  // Who scales the replicas has asked for it.
+  // Scaling the replicas down is an explicit request, so `maxAutoRemovals` does not apply.
   const automatic = worst.ordinal == null;
   return removeVoters(situation, { members, cause: 'over-size', automatic, slackFloor, text });
 }

@@ -29,15 +29,18 @@ import { chooseMove, NO_MOVE } from './vote-move.js';
 
 export interface Plan {
   /**
-   * To be carried out in this order: alarms, changes of the registry and of the policy, then at most one change of the
-   * configuration or one transfer of leadership.
+   * The actions to carry out, in this order: alarms, changes of the registry and of the policy, then at most one change
+   * of the configuration or one transfer of leadership.
    */
   readonly actions: readonly Action[];
-  /** Sorted by member, then by standby; those that concern the whole plan come first. */
+  /**
+   * What the planner is holding back, and why. Sorted by member, then by standby; those that concern the whole plan
+   * come first.
+   */
   readonly holds: readonly Hold[];
   /** When to plan again even if nothing happens, milliseconds; null if only a change of the view can matter. */
   readonly nextCheckAtMs: number | null;
-  /** How many more voters may fall silent now; negative when the quorum is lost. */
+  /** The number of working voters beyond the quorum; negative if the quorum is lost. */
   readonly slack: number;
   /** The plan in words, one line each: the state, the faults, the actions, the holds. */
   readonly explain: readonly string[];

@@ -27,7 +27,10 @@ export function triggersOf(member: MemberView, policy: Policy): PromoteTriggers 
   return isAutomations(member) ? { ...triggers, join: false } : triggers;
 }
 
-/** An operator added it to vote, or a voter that leaves waits for it: it only needs to be in sync, not to have been so for long. */
+/**
+ * Whether an operator added the learner to vote, or a voter that leaves waits for it: it only needs to be in sync, not
+ * to have been so for long.
+ */
 function isAwaited(situation: Situation, learner: MemberView): boolean {
   const isUrgent = situation.leaving.some((voter) => isLeaver(situation.view, voter));
   return isUrgent || learner.promotion === 'join' || replacedBy(situation, learner) !== undefined;
@@ -68,7 +71,7 @@ export function holdLearner(situation: Situation, learner: MemberView): Hold | u
   return unfit === undefined ? undefined : holdMember(learner, 'unhealthy', `${who} is unfit to vote: ${unfit}`);
 }
 
-/** Why its inspection keeps the automation from promoting it; undefined if nothing does. */
+/** Why the learner's inspection keeps the automation from promoting it; undefined if nothing does. */
 export function whyUnfit(view: ClusterView, learner: MemberView): string | undefined {
   const isChosen = learner.origin === 'operator' && (learner.promotion === 'join' || learner.replaces !== 0);
   return describeReasons(promotionObstacles(view, learner, isChosen)) || undefined;

@@ -9,7 +9,7 @@ import { isLeaver } from '../view/replicas.js';
 import type { Hold, HoldReason } from './hold.js';
 
 export interface Situation {
-  /** In it, members that leave or are scaled away are `draining` too. */
+  /** The view, in which members that leave or are scaled away are `draining` too. */
   readonly view: ClusterView;
   readonly policy: Policy;
   readonly nowMs: number;

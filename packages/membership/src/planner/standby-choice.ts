@@ -66,8 +66,8 @@ function rankInZone(standby: StandbyView): number[] {
 }
 
 /**
- * Undefined if there is none. Giving one zone most of the voters weighs as much as one failed activation: a machine in
- * another zone gets a second try first.
+ * The best standby to activate; undefined if there is none. Giving one zone most of the voters weighs as much as one
+ * failed activation: a machine in another zone gets a second try first.
  */
 export function bestStandby(
   view: ClusterView,

@@ -17,7 +17,7 @@ export interface VoterRemoval {
   /** One, or two in a joint step. */
   readonly members: readonly [MemberView, ...MemberView[]];
   readonly cause: RemovalCause;
-  /** It counts against the limit of the window. */
+  /** Whether the removal counts against `maxAutoRemovals`. */
   readonly automatic: boolean;
   /** The lowest slack that the removal may lead to. A removal that does not lower the slack is always allowed. */
   readonly slackFloor: number;
@@ -82,7 +82,7 @@ export function isLossLimited({ view, policy }: Situation): boolean {
   return view.exemptsLost !== true || policy.maxAutoRemovals === 0;
 }
 
-/** Undefined if one more automatic removal is allowed now. */
+/** The hold for a removal that would exceed `maxAutoRemovals`; undefined if the removal is allowed now. */
 export function holdWindow(situation: Situation, members: readonly [MemberView, ...MemberView[]]): Hold | undefined {
   const { policy, nowMs, view } = situation;
   const recent = view.removals
@@ -94,7 +94,7 @@ export function holdWindow(situation: Situation, members: readonly [MemberView, 
   const limit = `at most ${policy.maxAutoRemovals} in ${formatDuration(policy.removalWindowMs)}`;
   const text = `the removal of ${who} waits: the automation removes ${limit} (maxAutoRemovals, removalWindow)`;
   const next = recent[recent.length - policy.maxAutoRemovals];
-  // With 0, waiting does not help.
+  // If `maxAutoRemovals` is 0, the hold never expires.
   const untilMs = next === undefined ? null : next + policy.removalWindowMs;
   return holdMember(members[0], 'removal-limit', text, untilMs);
 }

@@ -11,8 +11,8 @@ const UNIT_MS: ReadonlyMap<string, number> = new Map(Object.entries({ ...UNITS_M
 const PART = /(\d+(?:\.\d*)?|\.\d+)([^\d.]*)/gy;
 
 /**
- * Milliseconds, rounded up; undefined if the text is not a duration, or is negative. A duration is one or more decimal
- * numbers, each with a unit: `h`, `m`, `s`, `ms`, `us` or `ns`. Only `0` needs none.
+ * Parses a duration to milliseconds, rounded up; undefined if the text is not a duration, or is negative. A duration is
+ * one or more decimal numbers, each with a unit: `h`, `m`, `s`, `ms`, `us` or `ns`. Only `0` needs none.
  */
 export function parseDuration(text: string): number | undefined {
   const unsigned = text.replace(/^\+/, '');

@@ -74,8 +74,8 @@ const SETTINGS: readonly Setting[] = [
 ];
 
 /**
- * Returns `current` with the settings of `words` (each `name=value`) put over it. The value `default` removes a
- * setting. If one word is wrong, nothing is changed.
+ * Returns `current` with the settings of `words` (each `name=value`) applied. The value `default` removes a setting. If
+ * one word is wrong, nothing is changed.
  */
 export function parsePolicySettings(words: readonly string[], current: PolicySettings = {}): PolicySettingsResult {
   const settings: Record<string, unknown> = { ...current };
@@ -109,7 +109,7 @@ export function formatPolicySettings(settings: PolicySettings): string[] {
   });
 }
 
-/** The names of all settings, in the same order. */
+/** The names of all settings, in the order of `formatPolicySettings`. */
 export function policySettingNames(): string[] {
   return SETTINGS.map(({ name }) => name);
 }

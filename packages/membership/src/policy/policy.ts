@@ -8,7 +8,7 @@ import { formatDuration } from './duration.js';
 export interface Policy {
   /**
    * How many voters the cluster wants, 1 to 9, or `auto`: as many as there are. While it is `auto`, no member is
-   * removed for size or for a long silence. Choose an odd number: an even one needs a larger quorum and tolerates no
+   * removed for size or for being unreachable. Choose an odd number: an even one needs a larger quorum and tolerates no
    * more failures.
    */
   readonly activeSize: number | 'auto';
@@ -22,9 +22,9 @@ export interface Policy {
   /** Pauses the automation: it explains its plan and carries out nothing but a scale-down of replicas. */
   readonly paused: boolean;
   /**
-   * How long a learner must have been close to the leader without a break before it is promoted, and how long a member
-   * must answer before its down-time ends. Milliseconds, 0 to an hour. Choose more than the pauses that are normal for
-   * the machines; otherwise a struggling machine becomes a voter.
+   * How long a learner must have been within `promoteMaxLag` of the leader without a break before it is promoted, and
+   * how long a member must answer before its down-time ends. Milliseconds, 0 to an hour. Choose more than the pauses
+   * that are normal for the machines; otherwise a struggling machine becomes a voter.
    */
   readonly stabilizationTimeMs: number;
   /**
@@ -36,10 +36,10 @@ export interface Policy {
   readonly maxLearners: number;
   /** The most readers at a time, 0 to 64. */
   readonly maxReaders: number;
-  /** How long a voter must be silent before another takes its place, milliseconds; 100 ms to an hour. */
+  /** How long a voter must be unreachable before another takes its place, milliseconds; 100 ms to an hour. */
   readonly failoverAfterMs: number;
   /**
-   * How long a member must be silent before it is removed, milliseconds; a second to 30 days, at least
+   * How long a member must be unreachable before it is removed, milliseconds; a second to 30 days, at least
    * `failoverAfterMs`.
    */
   readonly removeDelayMs: number;
@@ -50,16 +50,16 @@ export interface Policy {
   readonly learnerStallMs: number;
   /** The most members that the automation removes within `removalWindowMs`, 0 to 9. With 0 it removes none. */
   readonly maxAutoRemovals: number;
-  /** Milliseconds, a second to 30 days. */
+  /** The sliding window of `maxAutoRemovals`, milliseconds; a second to 30 days. */
   readonly removalWindowMs: number;
   /**
-   * How often a standby reports to the leader while there are few, milliseconds; 100 ms to an hour, at most a third of
-   * `removeDelayMs`.
+   * How often a standby reports to the leader while there are at most ten standbys, milliseconds; 100 ms to an hour, at
+   * most a third of `removeDelayMs`.
    */
   readonly standbySyncIntervalMs: number;
-  /** Activates the standby that is reserved for a silent voter at once, instead of at `failoverAfterMs`. */
+  /** Activates the standby that is reserved for an unreachable voter at once, instead of at `failoverAfterMs`. */
   readonly warmReserve: boolean;
-  /** What voters are spread over if there is a choice. */
+  /** `zone` spreads voters over failure zones where possible; `none` ignores zones. */
   readonly spreadBy: 'zone' | 'none';
 }
 

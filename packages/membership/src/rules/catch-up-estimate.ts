@@ -6,7 +6,10 @@ import { formatDuration } from '../policy/duration.js';
 import type { Policy } from '../policy/policy.js';
 import { type ClusterView, lagOf, type MemberView } from '../view/cluster-view.js';
 
-/** Milliseconds from the last observation. During a snapshot, the time until it is sent. */
+/**
+ * Estimates the milliseconds from the last observation until the member has caught up; null if unknown. During a
+ * snapshot, the time until it is sent.
+ */
 export function estimateCatchUpMs(view: ClusterView, member: MemberView, policy: Policy): number | null {
   const { catchUp, lookedAtMs } = member.track;
   const passedMs = lookedAtMs - catchUp.sinceMs;

@@ -12,8 +12,8 @@ import { isAutomations, MemberRole, type MemberView } from '../view/cluster-view
 const ELECTION_TIMEOUTS_TO_BEGIN = 10;
 
 /**
- * When it will have been silent without a break for `failoverAfterMs`; null while it answers. A voter that never
- * started counts as silent only after `learnerStallMs`: whoever added it may be about to start it.
+ * When the member will have been silent without a break for `failoverAfterMs`; null while it answers. A voter that
+ * never started counts as silent only after `learnerStallMs`: whoever added it may be about to start it.
  */
 export function failoverDueAt(member: MemberView, policy: Policy): number | null {
   if (member.answers || member.track.quietSinceMs === null) return null;
@@ -23,8 +23,8 @@ export function failoverDueAt(member: MemberView, policy: Policy): number | null
 }
 
 /**
- * When its down-time will have reached `removeDelayMs` and its present silence `failoverAfterMs`; null while it
- * answers.
+ * When the member's down-time will have reached `removeDelayMs` and its present silence `failoverAfterMs`; null while
+ * it answers.
  */
 export function removalDueAt(member: MemberView, policy: Policy): number | null {
   const failoverMs = failoverDueAt(member, policy);
@@ -51,15 +51,17 @@ export function lossDueAt(member: MemberView, policy: Policy, electionTimeoutMs:
   return failoverDueAt(member, { ...policy, failoverAfterMs: lossDelayMs(member, policy, electionTimeoutMs) });
 }
 
-/** How long its present silence has lasted, for an operator. */
+/** How long the member has been unreachable, for an operator. */
 export function describeSilence({ started, track, addedAtMs, fault }: MemberView, nowMs: number): string {
-  // A founder has no time at which it was added.
+  // An initial member has no time at which it was added.
   if (!started) return `has not started for ${formatAge(nowMs - Math.max(addedAtMs, track.silentSinceMs ?? nowMs))}`;
   const age = formatAge(nowMs - (track.quietSinceMs ?? nowMs));
   return fault == null ? `has been unreachable for ${age}` : `has been down for ${age} (${fault})`;
 }
 
-/** How long its down-time has lasted, for an operator. Short answers are mentioned, since they do not end it. */
+/**
+ * How long the member's down-time has lasted, for an operator. Short answers are mentioned, since they do not end it.
+ */
 export function describeDownTime(member: MemberView, nowMs: number): string {
   const { quietSinceMs, silentSinceMs } = member.track;
   const isBroken = silentSinceMs !== null && (quietSinceMs ?? nowMs) - silentSinceMs >= 1_000;

@@ -13,7 +13,7 @@ const FLAPPING_FALLS = 3;
 const WINDOW_STABILIZATIONS = 6;
 const MIN_WINDOW_MS = 60_000;
 
-/** When it stops being flapping if it does not fall again; null if it is not flapping. */
+/** When the member stops counting as flapping if it has no further outage; null if it is not flapping. */
 export function flappingUntil({ track }: MemberView, policy: Policy, nowMs: number): number | null {
   if (track.falls.length < FLAPPING_FALLS) return null;
   const windowMs = Math.max(MIN_WINDOW_MS, policy.stabilizationTimeMs * WINDOW_STABILIZATIONS);

@@ -30,15 +30,15 @@ export type RefusalReason =
   | 'probing'
   /** The learner is too far behind. */
   | 'lagging'
-  /** It lost a part of its log and has not refetched it yet. */
+  /** The learner lost a part of its log and has not refetched it yet. */
   | 'recovering'
   /** Only a voter can be replaced. */
   | 'not-voter'
-  /** Another member already replaces it. */
+  /** Another member is already replacing the voter. */
   | 'replacing'
-  /** Nothing can take its place. */
+  /** No standby or learner can replace the voter. */
   | 'no-standby'
-  /** Two voters would be left, and two stop when either fails. */
+  /** Two voters would be left, and the failure of either would stop the cluster. */
   | 'two-voters';
 
 export type CheckResult =

@@ -9,27 +9,30 @@ export function quorumSize(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/** How many of this many voters may fail. */
+/** The number of failures that a cluster of this many voters survives. */
 export function toleranceOf(voters: number): number {
   return voters - quorumSize(voters);
 }
 
-/** It counts towards a quorum now. */
+/** Whether the member counts towards a quorum now. */
 export function countsNow(member: Pick<MemberView, 'answers' | 'recovering' | 'fault'>): boolean {
   return member.answers && !member.recovering && member.fault == null;
 }
 
-/** It counts, and writes would not wait for it: it is neither slow nor being sent a snapshot. */
+/**
+ * Whether the member counts towards a quorum, and writes would not wait for it: it is neither slow nor being sent a
+ * snapshot.
+ */
 export function isSound(member: MemberView): boolean {
   return countsNow(member) && member.replication !== 'snapshot' && !member.slowByMs;
 }
 
-/** Neither has reported that it lacks a connection to the other. */
+/** Whether neither member has reported that it lacks a connection to the other. */
 export function areConnected(a: MemberView, b: MemberView): boolean {
   return a.unconnectedIds?.includes(b.id) !== true && b.unconnectedIds?.includes(a.id) !== true;
 }
 
-/** The working voters among these that it has no connection to. Empty if it does not work itself. */
+/** The working voters among these that `member` has no connection to. Empty if it does not work itself. */
 export function cutOffFrom(member: MemberView, voters: readonly MemberView[]): MemberView[] {
   return countsNow(member) ? voters.filter((voter) => countsNow(voter) && !areConnected(member, voter)) : [];
 }
@@ -59,8 +62,8 @@ export function canCommit(view: ClusterView): boolean {
 }
 
 /**
- * Voters that count now, less the quorum; negative if the quorum is lost. In a joint configuration, the smaller value
- * of the two halves.
+ * The number of working voters beyond the quorum; negative if the quorum is lost. In a joint configuration, the smaller
+ * value of the two halves.
  */
 export function slack(view: ClusterView): number {
   const voters = membersInRole(view, MemberRole.Voter).map(({ id }) => id);

@@ -10,8 +10,8 @@ const STANDBYS_AT_FULL_PACE = 10;
 const RESERVED_SPEEDUP = 5;
 
 /**
- * Milliseconds; `standbys` is how many are registered. At most a third of `removeDelay`, so that no standby is dropped
- * in between.
+ * The milliseconds until the standby should report again; `standbys` is how many are registered. At most a third of
+ * `removeDelay`, so that no standby is dropped in between.
  */
 export function standbyCheckIntervalMs(standby: StandbyView, standbys: number, policy: Policy): number {
   const { standbySyncIntervalMs, removeDelayMs } = policy;

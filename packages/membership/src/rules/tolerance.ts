@@ -11,7 +11,7 @@ export interface ZoneTolerance {
   readonly survivesLoss: boolean;
 }
 
-/** How many voters may fail now, whichever they are. Never negative. */
+/** The number of voter failures that the cluster survives now, whichever voters fail. Never negative. */
 export function failureTolerance(view: ClusterView): number {
   return Math.max(
     0,
@@ -19,7 +19,10 @@ export function failureTolerance(view: ClusterView): number {
   );
 }
 
-/** One row for each zone that has a voter, by name. A voter without a zone may be in any, so it is lost with each. */
+/**
+ * For each zone with a voter, whether the cluster survives its loss; sorted by name. A voter without a zone may be in
+ * any, so it is lost with each.
+ */
 export function zoneTolerance(view: ClusterView): ZoneTolerance[] {
   const zones = membersInRole(view, MemberRole.Voter).map(({ zone }) => zone);
   return [...new Set(zones)]
@@ -46,7 +49,7 @@ export function whyDisconnected(voters: readonly MemberView[], wanted: number): 
   return voters.map((voter) => describeCutOff(voter, voters)).find((text) => text !== undefined);
 }
 
-/** Undefined if it reaches all of these voters that work. */
+/** Describes the member's missing connections to working voters; undefined if there are none. */
 export function describeCutOff(member: MemberView, voters: readonly MemberView[]): string | undefined {
   const others = cutOffFrom(member, voters).map(describeMember);
   return others.length === 0 ? undefined : `${describeMember(member)} has no connection to ${others.join(', ')}`;

@@ -10,7 +10,7 @@ import { describeCutOff } from './tolerance.js';
 
 export type TransferTarget = { readonly ok: true; readonly id: number } | { readonly ok: false; readonly text: string };
 
-/** `notIds`: voters that are about to be removed too. */
+/** Chooses the voter to transfer leadership to. `notIds` excludes voters, such as those about to be removed. */
 export function pickTransferTarget(view: ClusterView, notIds: readonly number[] = []): TransferTarget {
   const voters = membersInRole(view, MemberRole.Voter);
   const able = voters.filter(

@@ -3,9 +3,9 @@
  */
 
 export type AlarmKind =
-  /** A voter keeps falling silent. It is neither swapped nor removed for that alone. */
+  /** A member keeps becoming unreachable. It is not removed for that, but a voter may be swapped with a learner. */
   | 'flapping'
-  /** A voter has been silent for `failoverAfterMs`, and nothing can take its place. */
+  /** A voter has been unreachable for `failoverAfterMs`, and nothing can take its place. */
   | 'no-replacement'
   /** A learner or reader has made no progress for `learnerStallMs`. */
   | 'stalled'

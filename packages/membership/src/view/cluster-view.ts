@@ -9,7 +9,7 @@ import type { MemberHealth } from './member-health.js';
 import type { Replicas } from './replicas.js';
 import type { StandbyView } from './standby-view.js';
 
-/** The rungs of the ladder. Only voters count in a quorum and can lead. */
+/** The roles that a machine can have. Only voters count in a quorum and can lead. */
 export const MemberRole = { Standby: 'standby', Learner: 'learner', Reader: 'reader', Voter: 'voter' } as const;
 export type MemberRole = (typeof MemberRole)[keyof typeof MemberRole];
 
@@ -25,24 +25,24 @@ export interface ProtocolRange {
 /** How much of a snapshot is sent. */
 export interface SnapshotProgress {
   readonly sentBytes: number;
-  /** Null while it is not known. */
+  /** The size of the snapshot; null while it is unknown. */
   readonly totalBytes: number | null;
 }
 
 /**
- * Why a learner exists. `join`: it was added to vote (`is_learner=false`), and is promoted as soon as it is in sync.
- * `manual`: only an operator's command promotes it (`--learner`). `auto`: its triggers decide. `failover`: it only
- * replaces a voter that fell silent.
+ * How a learner gets promoted. `join`: it was added to vote (`is_learner=false`), and is promoted as soon as it is in
+ * sync. `manual`: only an operator's command promotes it (`--learner`). `auto`: its triggers decide. `failover`: it
+ * only replaces a voter that fell silent.
  */
 export type PromotionKind = 'join' | 'manual' | 'auto' | 'failover';
 
 /** When the leader promotes an `auto` learner without a command. */
 export interface PromoteTriggers {
-  /** As soon as it is in sync and stable, if the size allows it. */
+  /** As soon as the learner is in sync and stable, if the size allows it. */
   readonly join: boolean;
   /** When there are fewer voters than `activeSize`. */
   readonly size: boolean;
-  /** When a voter has been silent for `failoverAfterMs`. */
+  /** When a voter has been unreachable for `failoverAfterMs`. */
   readonly failover: boolean;
 }
 
@@ -51,72 +51,87 @@ export type Origin = 'operator' | 'automation';
 
 /** The request that a member leaves. */
 export interface Leaving {
-  /** Until then a voter waits for a successor that is in sight. */
+  /** The time until which a leaving voter waits for an available successor. */
   readonly waitsUntilMs: number;
-  /** Its machine stops in any case. So voters that are down are removed first, if the quorum depends on that. */
+  /**
+   * Whether the member's machine stops regardless. If so, voters that are down are removed first where the quorum
+   * depends on that.
+   */
   readonly stops: boolean;
 }
 
 export interface MemberView {
-  /** A safe integer, never 0. */
+  /** The member's id: a safe integer, never 0. */
   readonly id: number;
-  /** Empty until the member has started for the first time. */
+  /** The member's name; empty until the member has started for the first time. */
   readonly name: string;
   readonly role: MemberRole;
   readonly peerUrls: readonly string[];
-  /** Its failure zone, for `spreadBy`; empty if none was given. */
+  /** The member's failure zone, for `spreadBy`; empty if none was given. */
   readonly zone: string;
-  /** It has started once and published its name; etcd's strict checks count such members. */
+  /** Whether the member has started once and published its name; etcd's strict checks count such members. */
   readonly started: boolean;
-  /** It answered the leader within the last election timeout, and has no `fault`. Always true for the leader itself. */
+  /**
+   * Whether the member answered the leader within the last election timeout, and has no `fault`. Always true for the
+   * leader itself.
+   */
   readonly answers: boolean;
-  /** Why it cannot do its work although its process answers; null or missing if it can, or if it is silent. */
+  /** Why the member cannot work although its process answers; null or missing if it works, or is unreachable. */
   readonly fault?: MemberFault | null;
-  /** How long after their commit this voter has lately stored entries, if that is over an election timeout; else 0 or missing. */
+  /**
+   * The recent delay between the commit of an entry and this voter storing it, if that exceeds an election timeout;
+   * otherwise 0 or missing.
+   */
   readonly slowByMs?: number;
-  /** It lost a part of its log. Until it has refetched it, it does not vote and its match does not count. */
+  /**
+   * Whether the member lost a part of its log. Until it has refetched it, it does not vote and its match does not
+   * count.
+   */
   readonly recovering: boolean;
   readonly replication: ReplicationState;
-  /** The last index known to be durable there; at most `lastIndex` of the view. */
+  /** The last index known to be durable on the member; at most `lastIndex` of the view. */
   readonly match: number;
-  /** The snapshot that it is being sent; null if there is none or its progress is unknown. */
+  /** The snapshot that the member is being sent; null if there is none or its progress is unknown. */
   readonly snapshot: SnapshotProgress | null;
-  /** Null until the member has reported it. */
+  /** The protocol versions that the member supports; null until it has reported them. */
   readonly protocol: ProtocolRange | null;
-  /** Why it exists as a learner. Unused for readers; a voter keeps it for the case that it is demoted. */
+  /** How the member gets promoted while it is a learner. Unused for readers; a voter keeps it in case it is demoted. */
   readonly promotion: PromotionKind;
   /** The member's own triggers; the policy gives those that are missing. Only an `auto` learner uses them. */
   readonly triggers: Partial<PromoteTriggers>;
   readonly origin: Origin;
-  /** When it was added to the configuration. */
+  /** When the member was added to the configuration. */
   readonly addedAtMs: number;
-  /** An operator wants it removed: it is replaced first, if there is a replacement. */
+  /** Whether an operator is draining the member: it is replaced if possible, then removed. */
   readonly draining: boolean;
-  /** It hands over its vote and is removed, with a replacement or without; null or missing if it stays. */
+  /** Set if the member was asked to leave: it is removed, with or without a replacement. Otherwise null or missing. */
   readonly leaving?: Leaving | null;
-  /** Its number among the replicas, from 0; null or missing if it has none. */
+  /** The member's ordinal among the replicas, from 0; null or missing if it has none. */
   readonly ordinal?: number | null;
-  /** The voter that it replaces (`member replace`); 0 for none. It keeps this until that voter is removed. */
+  /** The voter that this member replaces (`member replace`); 0 for none. Stays set until that voter is removed. */
   readonly replaces: number;
   /**
-   * An operator made it a voter by command after `activeSize` was last set. It is never removed as over-size, and does
-   * not make another voter over-size.
+   * Whether an operator made the member a voter by command after `activeSize` was last set. It is never removed as
+   * over-size, and does not make another voter over-size.
    */
   readonly pinned: boolean;
   /**
-   * A machine with its peer URLs has registered as a standby, without this member's data. The member will never answer
-   * again.
+   * Whether a machine with this member's peer URLs has registered as a standby, without the member's data. The member
+   * will never answer again.
    */
   readonly lost: boolean;
-  /** Null while it is awaited: the automation gives no vote until then. Missing if the caller inspects no machines. */
+  /**
+   * The leader's check of whether the machine could vote. Null while it is pending, which delays automatic promotion.
+   * Missing if the caller inspects no machines.
+   */
   readonly inspection?: Inspection | null | undefined;
-  /** The voters that it has reported no connection to; missing if it has not reported. */
+  /** The voters that the member has reported no connection to; missing if it has not reported. */
   readonly unconnectedIds?: readonly number[] | undefined;
-  /** What was observed of it over time; see `trackMember`. */
+  /** The member's health history; see `trackMember`. */
   readonly track: MemberHealth;
 }
 
-/** What holds for a member unless something else is known. */
+/** Default values for the fields of a `MemberView`. */
 export const MEMBER_DEFAULTS = {
   zone: '',
   recovering: false,
@@ -150,15 +165,15 @@ export interface ClusterView {
   readonly configInFlight: boolean;
   /** The last index of the leader's log. */
   readonly lastIndex: number;
-  /** Milliseconds. */
+  /** The election timeout, in milliseconds. */
   readonly electionTimeoutMs: number;
   /** The protocol version that the cluster uses now. */
   readonly protocol: number;
-  /** In any order; ids differ. */
+  /** All members, in any order, with unique ids. */
   readonly members: readonly MemberView[];
   /** Voters of the outgoing configuration; empty unless joint. */
   readonly outgoingVoters: readonly number[];
-  /** The registry, in any order; registration ids differ. A machine that is a member is not in it. */
+  /** The registered standbys, in any order, with unique registration ids. A machine that is a member is not in it. */
   readonly standbys: readonly StandbyView[];
   /** The automation's own removals, in any order; at least those within `removalWindowMs`. */
   readonly removals: readonly PastRemoval[];
@@ -166,9 +181,12 @@ export interface ClusterView {
   readonly exemptsLost?: boolean;
   /** The planner's alarms that are raised now. */
   readonly alarms: readonly RaisedAlarm[];
-  /** `activeSize` follows them. Null or missing if there are none, or if their number is unknown now. */
+  /**
+   * The replicas of an orchestrator, such as a StatefulSet; their number determines `activeSize`. Null or missing if
+   * there are none, or if their number is unknown now.
+   */
   readonly replicas?: Replicas | null;
-  /** Missing if the caller inspects no machines. */
+  /** The size of the replicated state; missing if the caller inspects no machines. */
   readonly stateSize?: StateSize | undefined;
 }
 
@@ -194,7 +212,7 @@ export function isAutomations({ origin, promotion }: MemberView): boolean {
   return origin === 'automation' && promotion !== 'manual';
 }
 
-/** A member as texts name it: its name, if it has one, and its id in 16 hex digits. */
+/** A member's label in messages: its name, if it has one, and its id in 16 hex digits. */
 export function describeMember(member: { readonly id: number; readonly name: string }): string {
   const id = member.id.toString(16).padStart(16, '0');
   return member.name === '' ? `member ${id}` : `${member.name} (${id})`;

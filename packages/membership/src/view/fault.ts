@@ -1,19 +1,19 @@
 /**
- * A member whose process answers may still be unable to do its work. It is down then, like a silent one: it counts in
- * no slack, and another takes its place.
+ * A member whose process answers may still be unable to do its work. It is then treated as down: it does not count
+ * toward the failure tolerance, and another takes its place.
  */
 import type { MemberView } from './cluster-view.js';
 
 export type MemberFault =
-  /** A write to its disk does not end. */
+  /** A write to the member's disk hangs. */
   | 'disk-stalled'
-  /** Its disk has no room. It still votes and acknowledges, but may stop at any moment. */
+  /** The member's disk is full. The member still votes and acknowledges, but may stop at any moment. */
   | 'disk-full'
-  /** Its disk refuses writes. */
+  /** The member's disk refuses writes. */
   | 'disk-failed'
-  /** It answers heartbeats, but acknowledges no entries or stays far behind, and gives no reason. */
+  /** The member answers heartbeats, but acknowledges no entries or stays far behind, and gives no reason. */
   | 'not-acknowledging'
-  /** It cannot prove how it has voted, so it never votes again under its id. It is replaced like a `lost` member. */
+  /** The member may have forgotten a vote, so it never votes again under its id. It is replaced like a `lost` one. */
   | 'vote-lost';
 
 const MEANING: Readonly<Record<MemberFault, string>> = {
@@ -24,17 +24,17 @@ const MEANING: Readonly<Record<MemberFault, string>> = {
   'vote-lost': 'never votes again: its data is an older copy, or the record of its votes is lost',
 };
 
-/** For an operator; it continues a sentence that begins with the member. */
+/** Describes a fault for an operator, to follow the member's name: `cannot write: its disk is full`. */
 export function describeFault(fault: MemberFault): string {
   return MEANING[fault];
 }
 
-/** It will never be a working voter again under its id. */
+/** Whether the member will never be a working voter again under its id. */
 export function isLost({ lost, fault }: MemberView): boolean {
   return lost || fault === 'vote-lost';
 }
 
-/** Why it is lost; `who` is the member, or `it`. */
+/** Why the member is lost; `who` is the member, or `it`. */
 export function describeLoss({ fault }: MemberView, who: string): string {
   if (fault === 'vote-lost') return `${who} ${MEANING[fault]}`;
   return `${who === 'it' ? 'its machine' : `the machine of ${who}`} is back without its data`;

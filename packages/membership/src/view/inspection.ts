@@ -1,13 +1,13 @@
 /** What the leader has measured of a machine, to decide whether it could vote. */
 
 export interface Inspection {
-  /** When its links were probed. */
+  /** When the machine's links were probed. */
   readonly atMs: number;
-  /** Null if the machine could not be asked. */
+  /** The machine's capacity and settings; null if it could not be asked. */
   readonly profile: MachineProfile | null;
-  /** It runs a release that cannot be asked. */
+  /** Whether the machine runs an earlier release that cannot be inspected. */
   readonly isEarlierRelease: boolean;
-  /** A link that is not listed was not probed. */
+  /** The results of the connection probes. A link that is not listed was not probed. */
   readonly links: readonly ProbedLink[];
 }
 
@@ -15,7 +15,7 @@ export interface Inspection {
 export interface MachineProfile {
   /** Disk space for the state: what is free, and what its own copy takes already. */
   readonly diskBytes?: number | undefined;
-  /** The heap, and the memory in all, that it has for the state. */
+  /** The heap that is available for the state; `totalBytes` is the same for all memory. */
   readonly heapBytes?: number | undefined;
   readonly totalBytes?: number | undefined;
   readonly canWrite: boolean;
@@ -24,11 +24,11 @@ export interface MachineProfile {
   readonly maxTxnOps: number;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
-  /** Equal on machines that accept each other's tokens. */
+  /** Identifies how auth tokens are verified; equal on machines that accept each other's tokens. */
   readonly tokenScheme: string;
   readonly issuesTokens: boolean;
   readonly requiresClientCertificates: boolean;
-  /** Why clients would reject its certificate; empty if it knows no reason. */
+  /** Why clients would reject the machine's certificate; empty if no reason is known. */
   readonly certificateFault: string;
 }
 
@@ -44,7 +44,7 @@ export interface ProbedLink {
   readonly voterId: number;
   /** `inbound`: the voter dialled the machine. */
   readonly direction: 'inbound' | 'outbound';
-  /** Empty if the expected machine answered. */
+  /** Why the attempt failed; empty if the expected machine answered. */
   readonly failure: string;
 }
 
@@ -54,6 +54,6 @@ export interface StateSize {
   readonly bytes: number;
   readonly heapBytes: number;
   readonly totalBytes: number;
-  /** It is not expected to grow to the quota, so a voter needs capacity only for its present size. */
+  /** True if the state is not expected to grow to the quota, so a voter needs capacity only for its present size. */
   readonly staysSmall?: boolean | undefined;
 }

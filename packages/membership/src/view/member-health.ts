@@ -9,36 +9,40 @@
  */
 import type { ReplicationState, SnapshotProgress } from './cluster-view.js';
 
-/** How many falls are kept. */
+/** How many outages are kept. */
 const FALLS_KEPT = 8;
 
 export interface MemberHealth {
   /** The time of the last observation. */
   readonly lookedAtMs: number;
-  /** Since when every observation found it answering; null while it is silent. */
+  /** Since when the member has answered without interruption; null while it is unreachable. */
   readonly answersSinceMs: number | null;
-  /** Since when every observation found it silent; null while it answers. A swap depends on it. */
+  /**
+   * Since when the member has been unreachable without interruption; null while it answers. Failover counts from here.
+   */
   readonly quietSinceMs: number | null;
   /**
-   * Start of its down-time; null if it has none. Answers end a down-time only after they have lasted for the
-   * stabilization time, so that a flickering member does not seem freshly silent. A removal depends on it.
+   * The start of the member's down-time; null if it has none. Unlike `quietSinceMs`, it is reset only after the member
+   * has answered for the stabilization time. `removeDelayMs` counts from here.
    */
   readonly silentSinceMs: number | null;
-  /** When it fell silent after it had answered, ascending; the last eight times. */
+  /** The start times of the member's last eight outages, ascending. */
   readonly falls: readonly number[];
   /**
-   * Since when it has answered, replicated and been within `promoteMaxLag`, without a break; null if one of these
-   * fails.
+   * Since when the member has answered, replicated and been within `promoteMaxLag`, without a break; null if one of
+   * these fails.
    */
   readonly closeSinceMs: number | null;
-  /** The last observation at which it had got closer, or was close. A learner without progress is stalled. */
+  /**
+   * When the member was last seen making progress, or within `promoteMaxLag`. A learner without progress is stalled.
+   */
   readonly progressAtMs: number;
-  /** How long the last finished round took; null before the first one. */
+  /** How long the last finished catch-up round took; null before the first one. */
   readonly lastRoundMs: number | null;
   /** The present round ends when `match` reaches this index. */
   readonly roundTarget: number;
   readonly roundStartedAtMs: number;
-  /** Its state when the present way of catching up began; the estimate of what is left starts from it. */
+  /** The member's position when the current phase of catching up began; the baseline of `estimateCatchUpMs`. */
   readonly catchUp: CatchUpStart;
   /** The match and the snapshot bytes at the last observation. */
   readonly match: number;
@@ -49,9 +53,9 @@ export interface MemberHealth {
 export interface CatchUpStart {
   readonly replication: ReplicationState;
   readonly sinceMs: number;
-  /** Entries that it lacked at that time. */
+  /** The member's lag at `sinceMs`, in entries. */
   readonly lag: number;
-  /** Bytes of its snapshot that were sent by that time. */
+  /** The snapshot bytes that had been sent at `sinceMs`. */
   readonly sentBytes: number;
 }
 
@@ -70,7 +74,7 @@ export interface TrackContext {
   readonly stabilizationTimeMs: number;
 }
 
-/** Its health after one more observation; `previous` is undefined at the first one. */
+/** Returns a member's health after one more observation; `previous` is undefined at the first one. */
 export function trackMember(
   previous: MemberHealth | undefined,
   observation: MemberObservation,

@@ -29,12 +29,15 @@ export function ordinalRank({ ordinal }: Numbered): number {
   return ordinal ?? AFTER_ALL_ORDINALS;
 }
 
-/** Never true while the number of replicas is unknown. */
+/** Whether the machine's ordinal is beyond the wanted replicas. Never true while the number of replicas is unknown. */
 export function isScaledAway({ replicas }: Pick<ClusterView, 'replicas'>, { ordinal }: Numbered): boolean {
   return replicas != null && ordinal != null && ordinal >= replicas.count;
 }
 
-/** Its machine is about to stop: it was asked to leave, or is scaled away. Unlike a drained one, it may return. */
+/**
+ * Whether the member's machine is about to stop: it was asked to leave, or is scaled away. Unlike a drained one, it may
+ * return.
+ */
 export function isLeaver(view: Pick<ClusterView, 'replicas'>, member: MemberView): boolean {
   return member.leaving != null || isScaledAway(view, member);
 }

@@ -10,7 +10,7 @@ import type { Inspection } from './inspection.js';
 export type StandbyPurpose =
   /** There are fewer voters than `activeSize`, or a vote moves to a better machine. */
   | 'size'
-  /** A voter is silent. */
+  /** A voter is unreachable. */
   | 'failover'
   /** A voter is being drained, or leaves. */
   | 'drain';
@@ -24,40 +24,43 @@ export interface Reservation {
    */
   readonly term: number;
   readonly purpose: StandbyPurpose;
-  /** The voter that it would replace; 0 for a place that is empty. */
+  /** The voter that the standby would replace; 0 for a place that is empty. */
   readonly forMemberId: number;
 }
 
 export interface StandbyView {
-  /** A safe integer, never 0. It is not a member id: each activation makes a new one. */
+  /** The standby's id: a safe integer, never 0. Not a member id; each activation creates a new member id. */
   readonly registrationId: number;
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
-  /** Empty if none was given. */
+  /** The standby's failure zone; empty if none was given. */
   readonly zone: string;
-  /** Its number among the replicas, from 0; null or missing if it has none. */
+  /** The standby's ordinal among the replicas, from 0; null or missing if it has none. */
   readonly ordinal?: number | null;
-  /** `--role=standby-only`: it forwards requests, and is never activated. */
+  /** `--role=standby-only`: the standby forwards requests, and is never activated. */
   readonly standbyOnly: boolean;
   /** An operator drained or removed this machine: the automation never activates it. */
   readonly drained: boolean;
   /** Why the cluster does not trust this machine with its data: it is not activated. Absent if it is trusted. */
   readonly untrusted?: string | undefined;
-  /** Its connection to this leader is up. */
+  /** Whether the standby is connected to this leader. */
   readonly connected: boolean;
-  /** When it last reported; for a new leader, not before it began to lead. */
+  /** When the standby last reported, or when this leader was elected if that is later. */
   readonly lastSeenMs: number;
-  /** Null until it has reported it. */
+  /** The protocol versions that the standby supports; null until it has reported them. */
   readonly protocol: ProtocolRange | null;
-  /** How many of its activations ended before it became a voter. Standbys with fewer go first. */
+  /** How many of the standby's activations ended before it became a voter. Standbys with fewer go first. */
   readonly failedActivations: number;
   readonly reservation: Reservation | null;
-  /** Null while it is awaited: the automation gives no vote until then. Missing if the caller inspects no machines. */
+  /**
+   * The leader's check of whether the machine could vote. Null while it is pending, which delays activation. Missing if
+   * the caller inspects no machines.
+   */
   readonly inspection?: Inspection | null | undefined;
 }
 
-/** A standby as texts name it. */
+/** A standby's label in messages: its name, if it has one, and its registration id in hex. */
 export function describeStandby(standby: StandbyView): string {
   const { registrationId: id, name } = standby;
   return `standby ${name === '' ? id.toString(16).padStart(16, '0') : describeMember({ id, name })}`;

@@ -6,11 +6,11 @@
 import type { MemberHealth } from './member-health.js';
 
 export interface TrackRecord {
-  /** How long its unbroken silence was; null if it answered. Milliseconds, as all values here. */
+  /** How long the member had been unreachable without interruption, in milliseconds; null if it answered. */
   readonly quietForMs: number | null;
-  /** How long its down-time was; null if it had none. */
+  /** The length of the member's down-time (see `MemberHealth.silentSinceMs`); null if it had none. */
   readonly silentForMs: number | null;
-  /** How long ago it fell silent, each time; the oldest first. */
+  /** How long ago each outage began, the oldest first. */
   readonly fallsAgoMs: readonly number[];
 }
 
@@ -23,7 +23,10 @@ export function saveTrack(track: MemberHealth, nowMs: number): TrackRecord {
   };
 }
 
-/** `appliedAtMs` is when this member applied the record, on the same clock as all other times here. */
+/**
+ * Restores a member's health from a replicated record. `appliedAtMs` is when this member applied the record, on the
+ * same clock as all other times here.
+ */
 export function restoreTrack(record: TrackRecord, appliedAtMs: number): MemberHealth {
   const since = (forMs: number | null): number | null => (forMs === null ? null : appliedAtMs - forMs);
   return {
