@@ -29,7 +29,7 @@ describe('onAbort', () => {
 });
 
 describe('linkSignals', () => {
-  it('is aborted with any of its sources, for the same reason, and leaves them when it is done', () => {
+  it('is aborted with the reason of any source, and removes its listeners when unlinked', () => {
     const sources = [new AbortController(), new AbortController()] as const;
     const linked = linkSignals(sources[0].signal, undefined, sources[1].signal);
     sources[1].abort('enough');

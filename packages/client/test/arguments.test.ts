@@ -76,7 +76,7 @@ describe('requests that are built without a call', () => {
     ['a client', () => new Client({ endpoints: ['a'], timeoutMs: 5 } as never), 'timeoutMs is not an option here'],
     ['options', () => new Client({ endpoints: ['a'] }, { timeout: 5 } as never), 'timeout is not an option here'],
     ['a gateway', () => new EtcdGateway({ endpoint: 'http://a', ca: '' } as never), 'ca is not an option here'],
-  ])('throws where %s cannot be', (_what, make, message) => {
+  ])('throw if %s is invalid', (_what, make, message) => {
     expect(make).toThrow(message);
   });
 });

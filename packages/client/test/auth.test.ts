@@ -41,7 +41,7 @@ describe('a client with a user', () => {
     await client.close();
   });
 
-  it('waits for a slow log-in, as long as its call has time', async () => {
+  it('waits for a slow login until the call times out', async () => {
     cluster.member(0).intercept = ({ name }, call) => {
       if (name !== 'Authenticate') return false;
       // Longer than a dial and than most calls may take.

@@ -51,7 +51,7 @@ describe('pickEndpoint', () => {
     expect(pickEndpoint(all, REQUEST)).toEqual({ action: 'wait', untilMs: 3000 });
   });
 
-  it('dials a learner again once its time has come', () => {
+  it('dials a learner again after retryAtMs', () => {
     const all = [candidate('learner', 'closed', 900)];
     expect(pickEndpoint(all, REQUEST)).toEqual({ action: 'dial', index: 0 });
   });

@@ -52,7 +52,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('in a browser', () => {
-  it('a program reads, writes, watches and locks, without anything of Node', async () => {
+  it('a program reads, writes, watches and locks without any Node API', async () => {
     await using cluster = await FakeCluster.start(1);
     const page = createContext({
       ...{ WebSocket, setTimeout, clearTimeout, setInterval, clearInterval, queueMicrotask, performance, URL },
@@ -62,7 +62,7 @@ describe('in a browser', () => {
     expect(await runInContext(`program('${cluster.endpoints[0]}')`, page)).toBe('grüße,grüße,true');
   });
 
-  it('it takes less than 100 kB, compressed', () => {
+  it('the compressed bundle is smaller than 100 kB', () => {
     expect(gzipSync(bundle).length).toBeLessThan(100_000);
   });
 });

@@ -13,7 +13,7 @@ import { op } from '../src/kv/txn.js';
 
 const ladder = LadderService.methods;
 
-it('questions to the leader about the ladder are reads, and pauses and drains are idempotent', () => {
+it('ladder queries are reads, and pause and drain are idempotent', () => {
   for (const method of [ladder.clusterStatus, ladder.plan, ladder.policyGet, ladder.standbyList]) {
     expect(callKind(method, {})).toBe('read');
   }

@@ -75,7 +75,7 @@ describe('keys', () => {
     expect(await client.getAll('', { countOnly: true })).toMatchObject({ count: 3, kvs: [] });
   });
 
-  it('give their version before, and their past', async () => {
+  it('can be read in their previous version and at past revisions', async () => {
     const first = await client.put('k', '1');
     const second = await client.put('k', '2', { prevKv: true });
     expect(second.prevKv?.text()).toBe('1');
@@ -85,7 +85,7 @@ describe('keys', () => {
     expect(gone.prevKvs[0]?.text()).toBe('2');
   });
 
-  it('lose their past to a compaction', async () => {
+  it('cannot be read at compacted revisions', async () => {
     const { header } = await client.put('k', '1');
     await client.put('k', '2');
     await client.compact(header.revision + 1);
@@ -101,7 +101,7 @@ describe('keys', () => {
 });
 
 describe('transactions', () => {
-  it('carry out one side or the other', async () => {
+  it('execute either the success or the failure branch', async () => {
     const claim = (who: string) =>
       client
         .txn()
@@ -116,7 +116,7 @@ describe('transactions', () => {
     expect(answer?.type === 'range' && answer.result.kvs[0]?.text()).toBe('me');
   });
 
-  it('give each result the type of its operation, which a program need not ask for', async () => {
+  it('infer the type of each result from its operation', async () => {
     await client.put('a', '1');
     const built = await client.txn().do(op.put('b', '1'), op.get('a')).otherwise(op.delete('a')).commit();
     if (!built.succeeded) throw new Error(`deleted ${built.responses[0].result.deleted}`);
@@ -129,7 +129,7 @@ describe('transactions', () => {
     expect(responses.map(({ type }) => type)).toEqual(['range', 'delete']);
   });
 
-  it('take the same parts as an object', async () => {
+  it('can be given as an object instead of a builder', async () => {
     await client.put('n', '5');
     const { succeeded, responses } = await client.txn({
       compare: [compare.value('n', '=', '5'), compare.modRevision('n', '>', 0)],
@@ -141,7 +141,7 @@ describe('transactions', () => {
 });
 
 describe('calls', () => {
-  it('of one turn leave as one frame', async () => {
+  it('made in the same event loop iteration are sent as one frame', async () => {
     await client.get('warm up');
     const before = cluster.member(0).frames;
     await Promise.all(Array.from({ length: 100 }, (_, i) => client.put(`k${i}`, 'v')));
@@ -175,7 +175,7 @@ describe('calls', () => {
     expect(cancelled).toBe(true);
   });
 
-  it('may share one signal, by the thousand, which gets one listener', async () => {
+  it('add only one listener to a signal that they share', async () => {
     await client.get('warm up');
     const warnings: Error[] = [];
     const warn = (warning: Error): void => void warnings.push(warning);
@@ -230,7 +230,7 @@ describe('calls', () => {
     expect(answer.count).toBe(0);
   });
 
-  it('with an endpoint that cannot be are refused', async () => {
+  it('with an invalid endpoint are refused', async () => {
     expect(await failureOf(client.maintenance.status('ftp://x'))).toMatchObject({ code: 'INVALID_ARGUMENT' });
   });
 
@@ -241,7 +241,7 @@ describe('calls', () => {
 });
 
 describe('alarms', () => {
-  it('are ended one by one, or all if none is named', async () => {
+  it('are disarmed one by one, or all at once if none is named', async () => {
     const alarms = [1, 2, 3].map((memberId) => ({ memberId, alarm: AlarmType.NOSPACE }));
     cluster.alarms = alarms;
     expect((await client.maintenance.disarm(alarms[1])).alarms).toEqual([alarms[1]]);
@@ -290,7 +290,7 @@ describe('close', () => {
     await Promise.all(closing);
   });
 
-  it('is what leaving an `await using` does', async () => {
+  it('is called at the end of an `await using` block', async () => {
     const disposed = new Client({ endpoints: cluster.endpoints });
     await disposed.put('k', 'v');
     await disposed[Symbol.asyncDispose]();
@@ -313,7 +313,7 @@ describe('a client', () => {
     expect(events[2]).toEqual(['failed', endpoint, expect.any(Error)]);
   });
 
-  it('needs at least one endpoint that can be', () => {
+  it('needs at least one valid endpoint', () => {
     expect(() => new Client({ endpoints: [] })).toThrow('endpoints: at least one is needed');
     expect(() => new Client({ endpoints: ['a:1', 'ftp://b'] })).toThrow('endpoints: "ftp://b" has the scheme "ftp:"');
   });

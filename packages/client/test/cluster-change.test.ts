@@ -51,7 +51,7 @@ describe('another cluster at the same address', () => {
     expect([client.clusterId, client.clusterSignal.aborted]).toEqual([0xc2, false]);
   });
 
-  it('gets neither a retried write nor a call with the signal of the former', async () => {
+  it('receives neither a retried write nor a call with the previous clusterSignal', async () => {
     const client = connect();
     first.member(0).intercept = ({ name }) => name === 'Put';
     const retried = failureOf(client.put('k', '', { retry: 'at-least-once' }));
@@ -72,7 +72,7 @@ describe('another cluster at the same address', () => {
     await expect(watcher.updates().next()).rejects.toMatchObject({ clusterChange });
   });
 
-  it('is not mirrored over the copy of the former', async () => {
+  it('does not overwrite the mirror of the previous cluster', async () => {
     await using third = await FakeCluster.start();
     const [source, destination] = [connect(), connect({ endpoints: third.endpoints })];
     await source.put('k', '');

@@ -23,7 +23,7 @@ describe('parseEndpoint', () => {
     ['unix:/run/a.sock', '/run/a.sock', false],
     ['unix://localhost:2379', 'localhost:2379', false],
     ['unixs:a b.sock', 'a b.sock', true],
-  ])('takes %s for a socket', (text, socketPath, secure) => {
+  ])('parses %s as a unix socket', (text, socketPath, secure) => {
     expect(parseEndpoint(text)).toMatchObject({ ok: true, endpoint: { socketPath, secure } });
   });
 

@@ -70,11 +70,11 @@ describe('a failed handshake', () => {
     },
   );
 
-  it('names https at a port without TLS', async () => {
+  it('diagnoses https to a port without TLS', async () => {
     expect(await reason(`https://${await listen(createHttp())}`)).toMatch(/does not serve TLS; write it with http:/);
   });
 
-  it.skipIf(lacks('openssl'))('names http at a port with TLS, also at one that demands a certificate', async () => {
+  it.skipIf(lacks('openssl'))('diagnoses http to a TLS port, even one that requires a client certificate', async () => {
     const own = certificate();
     for (const more of [{}, { requestCert: true, maxVersion: 'TLSv1.2' as const }]) {
       expect(await reason(await listen(createHttps({ ...own, ...more })))).toMatch(/serves TLS; write it with https:/);

@@ -31,7 +31,7 @@ function outcomeOf(promise: Promise<unknown>): Promise<'ok' | ClientError> {
 }
 
 describe('the leader', () => {
-  it('is found and gets writes and linearizable reads, while serializable reads go round', async () => {
+  it('is discovered and gets writes and linearizable reads, while serializable reads go round-robin', async () => {
     const { cluster, client } = await start(3);
     cluster.elect(cluster.member(2));
     await client.put('warm up', '');
@@ -58,7 +58,7 @@ describe('the leader', () => {
     expect(cluster.member(1).countOf('Put')).toBe(3);
   });
 
-  it('that is killed under load costs no read, and no write that was not sent', async () => {
+  it('can be killed under load without failing any read or unsent write', async () => {
     const { cluster, client } = await start(3);
     await client.put('warm up', '');
     await eventually(() => cluster.members.every((member) => member.connections === 1), 'all are connected');
@@ -123,7 +123,7 @@ describe('the leader', () => {
 });
 
 describe('a write', () => {
-  it('whose connection breaks before the answer is not repeated', async () => {
+  it('whose connection breaks before the response is not retried', async () => {
     const { cluster, client } = await start(2);
     await client.put('warm up', '');
     for (const member of cluster.members) {
@@ -137,7 +137,7 @@ describe('a write', () => {
     expect(cluster.members.reduce((sum, member) => sum + member.countOf('Put'), 0)).toBe(2);
   });
 
-  it('is repeated then if its caller allows that it is applied twice', async () => {
+  it('whose connection breaks is retried with at-least-once', async () => {
     const { cluster, client } = await start(2);
     await client.put('warm up', '');
     let broken = 0;
@@ -168,7 +168,7 @@ describe('a write', () => {
     expect(member.countOf('Put')).toBeGreaterThan(2);
   });
 
-  it('is not repeated at all in the mode never', async () => {
+  it('is not retried with retry: never', async () => {
     const { cluster, client } = await start(1, { retry: 'never' });
     await client.put('warm up', '');
     cluster.elect(undefined);
@@ -196,7 +196,7 @@ describe('a write', () => {
   });
 });
 
-describe('a call that found no answer in its time', () => {
+describe('a call that times out', () => {
   it('names the endpoint that has not answered, and no other', async () => {
     const { cluster } = await start(1);
     const endpoints = ['127.0.0.1:1', ...cluster.endpoints];
@@ -216,7 +216,7 @@ describe('a call that found no answer in its time', () => {
 });
 
 describe('a read', () => {
-  it('whose connection breaks before the answer is repeated on another endpoint', async () => {
+  it('whose connection breaks before the response is retried on another endpoint', async () => {
     const { cluster, client } = await start(2);
     await client.put('k', 'v');
     cluster.member(0).intercept = (method) => {
@@ -281,7 +281,7 @@ describe('an endpoint', () => {
     await put;
   });
 
-  it('that turns into a learner while it is used is left', async () => {
+  it('that becomes a learner while in use gets no more calls', async () => {
     const { cluster, client } = await start(2, { followLeader: false });
     await client.put('k', 'v');
     const used = cluster.members.find((member) => member.countOf('Put') === 1);
@@ -291,7 +291,7 @@ describe('an endpoint', () => {
     expect(used.countOf('Put')).toBe(2);
   });
 
-  it('that is a standby sends the client to the leader', async () => {
+  it('that is a standby redirects the client to the leader', async () => {
     const { cluster } = await start(2);
     const standby = cluster.member(1);
     standby.redirectTo = `http://${cluster.member(0).endpoint}/`;
@@ -363,7 +363,7 @@ describe('an endpoint', () => {
     await eventually(() => learner.connections > connections, 'it is dialled again', 5000);
   });
 
-  it('that falls silent is left after two keep-alive intervals', async () => {
+  it('that stops responding is dropped after two keep-alive intervals', async () => {
     const { cluster, client } = await start(2, { keepAliveMs: 30 });
     await client.put('k', 'v');
     await eventually(() => cluster.members.every((member) => member.connections === 1), 'both are connected');
@@ -372,7 +372,7 @@ describe('an endpoint', () => {
     expect(cluster.member(1).countOf('Range')).toBe(1);
   });
 
-  it('that freezes while calls wait for it is left in their time', async () => {
+  it('that freezes is dropped before its pending calls time out', async () => {
     const { cluster, client } = await start(3);
     await client.put('k', 'v');
     await eventually(() => cluster.members.every((member) => member.connections === 1), 'all are connected');
@@ -417,7 +417,7 @@ describe('sync', () => {
     await client.put('k', 'v');
   });
 
-  it('never leads from an encrypted endpoint to one that is not', async () => {
+  it('never switches from TLS endpoints to plaintext ones', async () => {
     const { cluster, client } = await start(2);
     const endpoints = [cluster.member(0).endpoint, 'https://127.0.0.1:1'];
     client.setEndpoints(endpoints);
@@ -425,7 +425,7 @@ describe('sync', () => {
     expect(client.endpoints).toEqual(endpoints);
   });
 
-  it('runs by itself with the option', async () => {
+  it('runs periodically with syncIntervalMs', async () => {
     const { cluster, client } = await start(2, { syncIntervalMs: 20 });
     client.setEndpoints([cluster.member(0).endpoint]);
     await client.put('k', 'v');
@@ -434,7 +434,7 @@ describe('sync', () => {
 });
 
 describe('setEndpoints', () => {
-  it('closes the connections of endpoints that went, and keeps the others', async () => {
+  it('closes the connections of removed endpoints, and keeps the others', async () => {
     const { cluster, client } = await start(2);
     await client.put('k', 'v');
     await eventually(() => cluster.members.every((member) => member.connections === 1), 'both are connected');

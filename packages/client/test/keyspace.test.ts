@@ -18,7 +18,7 @@ afterEach(async () => {
 const names = (kvs: readonly { keyText(): string }[]): string[] => kvs.map((kv) => kv.keyText());
 
 describe('a namespace', () => {
-  it('has the keys under its prefix, without it, and no others', async () => {
+  it('exposes only the keys under its prefix, with the prefix removed', async () => {
     const app = client.namespace('app/');
     await client.put('apq', 'outside');
     await app.put('a', '1');
@@ -39,7 +39,7 @@ describe('a namespace', () => {
     expect(Buffer.from(kvs.at(-1)?.key ?? []).toString()).toBe('a');
   });
 
-  it('holds in transactions, watches and locks', async () => {
+  it('applies to transactions, watches and locks', async () => {
     const app = client.namespace('app/');
     const watcher = app.watch({ prefix: '' }, { prevKv: true });
     await watcher.started;

@@ -43,7 +43,7 @@ describe('a lease', () => {
   });
 });
 
-describe('a keeper', () => {
+describe('a LeaseKeeper', () => {
   it('renews its lease, through whatever endpoint there is', async () => {
     const { id } = await client.lease.grant(1);
     const keeper = client.lease.keepAlive(id);
@@ -66,7 +66,7 @@ describe('a keeper', () => {
     expect(keeper.lostSignal.reason).toBe(error);
   });
 
-  it('counts its lease as lost when it could not be renewed in its time', async () => {
+  it('reports its lease as lost if it cannot be renewed within its TTL', async () => {
     const { id, ttl } = await client.lease.grant(1);
     await cluster.close();
     const startMs = performance.now();
@@ -104,7 +104,7 @@ describe('a keeper', () => {
     expect(cluster.member(1).countOf('LeaseKeepAlive')).toBeGreaterThan(0);
   });
 
-  it('does not take a renewal for one whose time was over before the answer came', async () => {
+  it('ignores a renewal whose TTL ran out before the response arrived', async () => {
     const { id } = await client.lease.grant(1);
     const held = cluster.store.leases.get(id);
     if (held !== undefined) held.expiresAtMs = Number.POSITIVE_INFINITY;

@@ -27,7 +27,7 @@ afterEach(async () => {
   await Promise.all([balancer.close(), cluster.close()]);
 });
 
-it.each(['isCutOff', 'isLearner'] as const)('calls and watches leave a member that %s', async (fault) => {
+it.each(['isCutOff', 'isLearner'] as const)('calls and watches fail over from a member that %s', async (fault) => {
   const watcher = client.watch('later');
   await watcher.started;
   // The balancer has not noticed yet.
@@ -39,20 +39,20 @@ it.each(['isCutOff', 'isLearner'] as const)('calls and watches leave a member th
   expect((await watcher.updates().next()).value?.header.memberId).toBe(second.id);
 });
 
-it('a renewal alone leaves a member that holds it for lack of a leader', async () => {
+it('a lease renewal is enough to trigger failover from a member without a leader', async () => {
   const { id } = await client.lease.grant(600, PATIENT);
   first.isCutOff = true;
   first.renewals = 'ignored';
   expect(await once(client.lease.keepAlive(id), 'renewed')).toMatchObject([{ header: { memberId: second.id } }]);
 });
 
-it('a watch alone leaves a member without a leader', async () => {
+it('a watch is enough to trigger failover from a member without a leader', async () => {
   first.isCutOff = true;
   first.refuseWatch = () => etcdErrors.noLeader.text;
   expect((await client.watch('k').started).memberId).toBe(second.id);
 });
 
-it('a write in flight is still answered by the member that was left', async () => {
+it('a write in flight during a failover is still answered by the old member', async () => {
   let held: ServerCall | undefined;
   first.intercept = ({ name }, call) => {
     if (name === 'Put') held = call;

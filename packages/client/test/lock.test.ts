@@ -30,7 +30,7 @@ describe('the lostSignal of a lock', () => {
     expect(await aborted(lostSignal)).toMatchObject({ code: 'CANCELLED' });
   });
 
-  it('shows the loss at once after a block that was longer than the lease, as held() does', async () => {
+  it('shows the loss at once after the event loop was blocked beyond the TTL, as held() does', async () => {
     const [asked, saved, thrown] = await Promise.all(['a', 'b', 'c'].map((name) => client.lock(name, { ttl: 60 })));
     const signals = [saved!.lostSignal, thrown!.lostSignal] as const;
     const heard = vi.fn();
@@ -121,7 +121,7 @@ describe('a lock', () => {
     expect(lock.held()).toBe(true);
   });
 
-  it('reports that its request was repeated', async () => {
+  it('reports that its request was retried', async () => {
     const member = cluster.member(0);
     member.intercept = ({ name }) => {
       if (name !== 'Txn') return false;
@@ -140,7 +140,7 @@ describe('a lock', () => {
     expect(await waiting).toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('is had when the connection breaks before its lease is granted', async () => {
+  it('is acquired even if the connection breaks before its lease is granted', async () => {
     const member = cluster.member(0);
     member.intercept = ({ name }) => {
       if (name !== 'LeaseGrant') return false;
@@ -152,7 +152,7 @@ describe('a lock', () => {
     expect(lostSignal.aborted).toBe(false);
   });
 
-  it('is had when its lease was granted at the end of an outage that was longer', async () => {
+  it('is acquired if its lease is granted after an outage longer than the TTL', async () => {
     const member = cluster.member(0);
     member.intercept = ({ name }, call) => {
       if (name !== 'LeaseGrant') return false;
@@ -259,7 +259,7 @@ describe('a wait for a lock', () => {
     await Promise.all([holder.release(), patient, impatient]);
   });
 
-  it('fails, to be begun again, when its lease cannot be renewed', async () => {
+  it('fails with a retryable error when its lease cannot be renewed', async () => {
     await other.lock('l');
     const waiting = client.lock('l', { ttl: 1 });
     await eventually(async () => (await other.getAll('l/')).count === 2, 'both stand in line');
@@ -269,7 +269,7 @@ describe('a wait for a lock', () => {
 });
 
 describe('tryLock', () => {
-  it('gets the lock that an attempt without an answer has taken', async () => {
+  it('returns the lock if an attempt whose response was lost has acquired it', async () => {
     const member = cluster.member(0);
     member.intercept = ({ name }) => {
       if (name === 'Txn' && member.countOf('Txn') === 1) member.disconnect();
@@ -366,7 +366,7 @@ describe('callers that share a lease', () => {
     expect((await other.get(key)).kv?.version).toBe(1);
   });
 
-  it('do not take the holder for their own unanswered tryLock', async () => {
+  it('do not mistake the current holder for their own unanswered tryLock', async () => {
     const { id: lease } = await client.lease.grant(600);
     await other.lock('l', { lease });
     const member = cluster.member(0);

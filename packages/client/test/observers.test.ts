@@ -11,7 +11,7 @@ function show(member: FakeMember, state: Partial<ClusterState>): void {
   });
 }
 
-it('leaves a member that is cut off for one that has a leader, and for no other', async () => {
+it('an observer switches from a partitioned member only to one that has a leader', async () => {
   await using cluster = await FakeCluster.start(3);
   const [cutOff, other, led] = [cluster.member(0), cluster.member(1), cluster.member(2)];
   const client = new Client({ endpoints: [cutOff.endpoint] }, { timeoutMs: 60_000 });
@@ -32,7 +32,7 @@ it('leaves a member that is cut off for one that has a leader, and for no other'
   expect(pictures.filter(({ lost }) => lost !== undefined)).toEqual([]);
 });
 
-it('ends, if pinned, once another cluster answers and no member of its own does', async () => {
+it('a pinned observer ends once another cluster answers and no member of its own does', async () => {
   await using own = await FakeCluster.start(2);
   await using recovered = await FakeCluster.start();
   recovered.id = own.id + 1;

@@ -6,33 +6,33 @@ const LOST_BEFORE_SENDING = { outcome: 'not-applied', transient: true, hint: 'no
 const LOST_AFTER_SENDING = { outcome: 'unknown', transient: true, hint: 'none' } as const;
 
 describe('shouldRetry', () => {
-  it('repeats a write that was never sent', () => {
+  it('retries a write that was never sent', () => {
     expect(shouldRetry('write', 'safe', LOST_BEFORE_SENDING)).toBe(true);
   });
 
-  it('does not repeat a write that may have been carried out, unless its caller allows twice', () => {
+  it('retries a write that may have been applied only with at-least-once', () => {
     expect(shouldRetry('write', 'safe', LOST_AFTER_SENDING)).toBe(false);
     expect(shouldRetry('write', 'at-least-once', LOST_AFTER_SENDING)).toBe(true);
   });
 
-  it('repeats reads and idempotent calls after any failure that passes', () => {
+  it('retries reads and idempotent calls after any transient failure', () => {
     for (const kind of ['read', 'idempotent'] as const) {
       expect(shouldRetry(kind, 'safe', LOST_AFTER_SENDING)).toBe(true);
       expect(shouldRetry(kind, 'safe', classifyServerError(etcdErrors.timeout))).toBe(true);
     }
   });
 
-  it('repeats a write that a member without a leader refused', () => {
+  it('retries a write that a member without a leader refused', () => {
     expect(shouldRetry('write', 'safe', classifyServerError(etcdErrors.noLeader))).toBe(true);
     expect(shouldRetry('write', 'safe', classifyServerError(etcdErrors.notLeader))).toBe(true);
   });
 
-  it('does not repeat a write that timed out at the server', () => {
+  it('does not retry a write that timed out at the server', () => {
     expect(shouldRetry('write', 'safe', classifyServerError(etcdErrors.timeout))).toBe(false);
     expect(shouldRetry('write', 'safe', classifyServerError(etcdErrors.leaderChanged))).toBe(false);
   });
 
-  it('repeats nothing that was refused for good, and nothing that only an operator can mend', () => {
+  it('retries neither permanent errors nor those that only an operator can fix', () => {
     for (const status of [
       etcdErrors.compacted,
       etcdErrors.leaseNotFound,
@@ -43,20 +43,20 @@ describe('shouldRetry', () => {
     }
   });
 
-  it('repeats nothing at all in the mode never', () => {
+  it('retries nothing in the mode never', () => {
     expect(shouldRetry('read', 'never', LOST_BEFORE_SENDING)).toBe(false);
   });
 });
 
 describe('classifyServerError', () => {
-  it('finds what follows from an error for the member', () => {
+  it('derives a hint about the member from the error', () => {
     expect(classifyServerError(etcdErrors.noLeader).hint).toBe('leader-lost');
     expect(classifyServerError(etcdErrors.notSupportedForLearner).hint).toBe('not-a-voter');
     expect(classifyServerError(etcdErrors.tooManyRequests).hint).toBe('overloaded');
     expect(classifyServerError(etcdErrors.invalidAuthToken).hint).toBe('bad-token');
   });
 
-  it('counts a refused token as a failure that passes only if another one can be had', () => {
+  it('treats a refused token as transient only if it can be renewed', () => {
     for (const status of [etcdErrors.invalidAuthToken, etcdErrors.authOldRevision, etcdErrors.userEmpty]) {
       expect(classifyWithToken(status, true)).toMatchObject({ transient: true, hint: 'bad-token' });
       expect(classifyWithToken(status, false)).toMatchObject({ transient: false, hint: 'none' });

@@ -18,17 +18,17 @@ function after(verdict: Verdict, { keepAliveMs = 5000, waiting = false, bytesSen
   throw new Error(`never ${verdict}`);
 }
 
-describe('a silent side', () => {
-  it('is pinged after the keep-alive time, and given up after as much again', () => {
+describe('a server that sends nothing', () => {
+  it('is pinged after keepAliveMs, and declared dead after another keepAliveMs', () => {
     expect([after('ping', {}), after('dead', {})]).toEqual([5000, 10_000]);
     expect([after('ping', { keepAliveMs: 30 }), after('dead', { keepAliveMs: 30 })]).toEqual([30, 60]);
   });
 
-  it('is pinged after a second if calls wait for it, and given up a second later', () => {
+  it('is pinged after a second if calls are pending, and declared dead a second later', () => {
     expect([after('ping', { waiting: true }), after('dead', { waiting: true })]).toEqual([1000, 2000]);
   });
 
-  it('has time to take in a large request first, but no more than without calls that wait', () => {
+  it('gets extra time to receive a large request, up to a limit', () => {
     expect(after('dead', { waiting: true, bytesSent: 1_500_000 })).toBeGreaterThan(8000);
     expect(after('dead', { waiting: true, bytesSent: 100_000_000 })).toBe(11_000);
   });

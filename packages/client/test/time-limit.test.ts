@@ -7,7 +7,7 @@ const MONTH_MS = 30 * 24 * 3_600_000;
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it('a wait and a limit last for their whole time', async () => {
+it('sleep and limitTime do not end early', async () => {
   const woke = vi.fn();
   void sleep(MONTH_MS, new AbortController().signal).then(woke);
   const { signal } = limitTime(MONTH_MS, undefined);

@@ -10,7 +10,7 @@ function protocolNames(text: string): string[] {
   return names.split(',').flatMap((name) => /\w+$/.exec(name.trim())?.[0] ?? []);
 }
 
-it('every message that a call answers with can be named by a program that has only this package', () => {
+it('the package exports the type of every response', () => {
   const exported = protocolNames(read('index'));
   const answers = ['admin/auth', 'admin/cluster', 'leases/leases', 'admin/maintenance', 'client/client-base'].flatMap(
     (file) => protocolNames(read(file)),
@@ -20,6 +20,6 @@ it('every message that a call answers with can be named by a program that has on
   expect(answers.length).toBeGreaterThan(30);
 });
 
-it('the result of an operation fits the fields of a logger', () => {
+it('the result of an operation is assignable to Record<string, unknown>', () => {
   expectTypeOf<OpResult>().toExtend<Record<string, unknown>>();
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { votingEndpoints } from '../src/client/voting-endpoints.js';
 
-it('leaves out learners and members that have not started, and names each url once', () => {
+it('votingEndpoints omits learners and members that have not started, and lists each URL once', () => {
   const members = [
     { isLearner: false, clientUrls: ['http://a:1', 'http://a:2'] },
     { isLearner: true, clientUrls: ['http://b:1'] },

@@ -26,7 +26,7 @@ async function take(watcher: Watcher, count: number): Promise<WatchEvent[]> {
 const values = (events: readonly WatchEvent[]): string[] => events.map(({ kv }) => kv.text());
 
 describe('a watch', () => {
-  it('receives puts and deletes after it has started, with the versions before', async () => {
+  it('receives puts and deletes after it has started, with the previous versions', async () => {
     await client.put('k', 'past');
     const watcher = client.watch('k', { prevKv: true });
     await watcher.started;
@@ -177,7 +177,7 @@ describe('a watch', () => {
     expect(watcher.nextRevision).toBe(header.revision + 1);
   });
 
-  it.each(['whole', 'break'] as const)('puts a revision that comes in fragments together (%s)', async (fragmenting) => {
+  it.each(['whole', 'break'] as const)('reassembles a fragmented revision (%s)', async (fragmenting) => {
     const watcher = client.watch({ prefix: 'k' });
     await watcher.started;
     for (const member of cluster.members) member.fragmenting = fragmenting;
@@ -191,7 +191,7 @@ describe('a watch', () => {
     }
   });
 
-  it('on an endpoint that cannot be fails', async () => {
+  it('on an invalid endpoint fails', async () => {
     await expect(take(client.watch('k', { endpoint: 'ftp://x' }), 1)).rejects.toMatchObject({
       code: 'INVALID_ARGUMENT',
     });
@@ -226,14 +226,14 @@ describe('a watch', () => {
     expect(watcher.nextRevision).toBe(header.revision);
   });
 
-  it('whose client closes before the server has begun has not started', async () => {
+  it('rejects started if its client closes before the server has created it', async () => {
     const nowhere = new Client({ endpoints: ['127.0.0.1:1'] });
     const { started } = nowhere.watch('k');
     await nowhere.close();
     await expect(started).rejects.toMatchObject({ code: 'CANCELLED' });
   });
 
-  it('is one of any number on an endpoint, and leases are renewed beside them', async () => {
+  it('shares an endpoint with any number of others, without blocking lease renewals', async () => {
     const [endpoint] = cluster.endpoints;
     const watchers = Array.from({ length: 1500 }, (_, i) => client.watch(`k${i}`, { endpoint }));
     await Promise.all(watchers.map(({ started }) => started));

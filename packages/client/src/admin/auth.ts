@@ -44,33 +44,34 @@ const ACCESS: Readonly<Record<Access, PermissionType>> = {
   readwrite: PermissionType.READWRITE,
 };
 
-/** Calls about users, roles and authentication. Only the user root may make them once authentication is on. */
+/** Manages users, roles and authentication. Once authentication is enabled, most calls need the role root. */
 export class Auth {
   private readonly dispatcher: Dispatcher;
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(dispatcher: Dispatcher) {
     this.dispatcher = dispatcher;
   }
 
-  /** Turns authentication on. @throws ClientError FAILED_PRECONDITION if there is no user root with the role root */
+  /** Enables authentication. */
   enable(options: CallOptions = NO_OPTIONS): Promise<AuthEnableResponse> {
     return this.dispatcher.ask(methods.authEnable, {}, options);
   }
 
-  /** Turns authentication off: every call is then allowed. */
+  /** Disables authentication: every call is then allowed. */
   disable(options: CallOptions = NO_OPTIONS): Promise<AuthDisableResponse> {
     return this.dispatcher.ask(methods.authDisable, {}, options);
   }
 
-  /** Whether authentication is on. */
+  /** Whether authentication is enabled. */
   status(options: CallOptions = NO_OPTIONS): Promise<AuthStatusResponse> {
     return this.dispatcher.ask(methods.authStatus, {}, options);
   }
 
   /**
-   * A token for the option `token` of another client, which then needs no password.
-   * @throws ClientError INVALID_ARGUMENT for a wrong user or password; FAILED_PRECONDITION if authentication is off
+   * Logs in, and returns a token for the option `token` of another client, which then needs no password.
+   * @throws ClientError INVALID_ARGUMENT for a wrong user or password; FAILED_PRECONDITION if authentication is
+   * disabled
    */
   async logIn(user: string, password: string, options: CallOptions = NO_OPTIONS): Promise<string> {
     return (await this.dispatcher.ask(methods.authenticate, { name: user, password }, options)).token;
@@ -119,7 +120,7 @@ export class Auth {
     return this.dispatcher.ask(methods.userGrantRole, { user, role }, options);
   }
 
-  /** Takes a role from a user. */
+  /** Revokes a role from a user. */
   userRevokeRole(name: string, role: string, options: CallOptions = NO_OPTIONS): Promise<AuthUserRevokeRoleResponse> {
     return this.dispatcher.ask(methods.userRevokeRole, { name, role }, options);
   }
@@ -129,7 +130,7 @@ export class Auth {
     return this.dispatcher.ask(methods.roleAdd, { name }, options);
   }
 
-  /** Deletes a role, and takes it from its users. */
+  /** Deletes a role, and revokes it from its users. */
   roleDelete(role: string, options: CallOptions = NO_OPTIONS): Promise<AuthRoleDeleteResponse> {
     return this.dispatcher.ask(methods.roleDelete, { role }, options);
   }
@@ -155,7 +156,7 @@ export class Auth {
     return await this.dispatcher.ask(methods.roleGrantPermission, request, options);
   }
 
-  /** Takes a permission from a role. @param keys exactly as they were granted */
+  /** Revokes a permission from a role. */
   async roleRevokePermission(
     role: string,
     keys: Bytes | KeyRange,

@@ -5,11 +5,11 @@ import type { ClientError } from '../contracts/client-error.js';
 /** The cluster at one moment, and its recent past. */
 export interface ClusterPicture {
   readonly state: ClusterState;
-  /** The last 500, oldest first. It is the same array as long as there is no new one. */
+  /** The last 500 events, oldest first. The same array is reused until a new event arrives. */
   readonly events: readonly ClusterEvent[];
-  /** The last ten minutes of each member, for up to twelve members. */
+  /** The last ten minutes of each member's metrics, for up to twelve members. */
   readonly series: readonly MemberSeries[];
-  /** Where it comes from. */
+  /** The endpoint that sent this picture. */
   readonly endpoint: string;
   /** Set if the stream broke: this is the last picture again, and the client looks for another machine. */
   readonly lost: ClientError | undefined;

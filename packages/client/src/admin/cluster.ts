@@ -13,17 +13,17 @@ import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 export interface NewMember {
   /** `http(s)://host:port`: the address at which the other members reach it. */
   readonly peerUrls: readonly string[];
-  /** It gets the log and does not vote until it is promoted. Default false. */
+  /** Add the member as a learner, which gets the log but does not vote until it is promoted. Default false. */
   readonly isLearner?: boolean | undefined;
 }
 
 const { methods } = ClusterService;
 
-/** Member ids are safe integers, printed as hexadecimal. */
+/** Lists and changes the members of the cluster. Member ids are safe integers, printed as hexadecimal. */
 export class Cluster {
   private readonly dispatcher: Dispatcher;
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(dispatcher: Dispatcher) {
     this.dispatcher = dispatcher;
   }
@@ -33,18 +33,27 @@ export class Cluster {
     return this.dispatcher.ask(methods.memberList, { linearizable: true }, options);
   }
 
-  /** @throws ClientError FAILED_PRECONDITION if a peer URL is taken or too few members are up */
+  /**
+   * Adds a member.
+   * @throws ClientError FAILED_PRECONDITION if a peer URL is taken or too few members are up
+   */
   memberAdd(member: NewMember, options: CallOptions = NO_OPTIONS): Promise<MemberAddResponse> {
     const request = { peerUrls: [...member.peerUrls], isLearner: member.isLearner ?? false };
     return this.dispatcher.ask(methods.memberAdd, request, options);
   }
 
-  /** @throws ClientError NOT_FOUND */
+  /**
+   * Removes a member.
+   * @throws ClientError NOT_FOUND
+   */
   memberRemove(id: number, options: CallOptions = NO_OPTIONS): Promise<MemberRemoveResponse> {
     return this.dispatcher.ask(methods.memberRemove, { id }, options);
   }
 
-  /** @throws ClientError NOT_FOUND, or FAILED_PRECONDITION if a peer URL is taken */
+  /**
+   * Replaces the peer URLs of a member.
+   * @throws ClientError NOT_FOUND, or FAILED_PRECONDITION if a peer URL is taken
+   */
   memberUpdate(
     id: number,
     peerUrls: readonly string[],
@@ -53,7 +62,7 @@ export class Cluster {
     return this.dispatcher.ask(methods.memberUpdate, { id, peerUrls: [...peerUrls] }, options);
   }
 
-  /** Makes a learner a voter. @throws ClientError FAILED_PRECONDITION if it is no learner or has not caught up */
+  /** Makes a learner a voter. @throws ClientError FAILED_PRECONDITION if it is not a learner or has not caught up */
   memberPromote(id: number, options: CallOptions = NO_OPTIONS): Promise<MemberPromoteResponse> {
     return this.dispatcher.ask(methods.memberPromote, { id }, options);
   }

@@ -46,21 +46,24 @@ export interface AddedMember {
   readonly zone?: string | undefined;
 }
 
-/** First the machines fail, then the policy changes, then the command is given. */
+/** A scenario for `Ladder.whatIf`. First the machines fail, then the policy changes, then the command is given. */
 export interface WhatIf {
-  /** Members and standbys, by name, id in hexadecimal or registration. */
+  /** The members and standbys that fail, by name, id in hexadecimal or registration. */
   readonly fail?: readonly string[] | undefined;
   readonly failZones?: readonly string[] | undefined;
   readonly policy?: PolicyWords | undefined;
-  /** As if the automation were not paused. */
+  /** Plan as if the automation were not paused. */
   readonly ignorePaused?: boolean | undefined;
   readonly command?:
     | (Partial<AddedMember> & {
-        /** add, remove, promote, demote, replace, update, drain, cancel-drain, leave, move-leader, approve, pause, resume */
+        /**
+         * One of: add, remove, promote, demote, replace, update, drain, cancel-drain, leave, move-leader, approve,
+         * pause, resume
+         */
         readonly type: string;
-        /** Named as in `fail`; for `add`, the name of the new member. */
+        /** The machine that the command applies to, named as in `fail`; for `add`, the name of the new member. */
         readonly machine?: string | undefined;
-        /** For `leave`, as its option. */
+        /** For `leave`: see `LeaveOptions.waitMs`. */
         readonly waitMs?: number | undefined;
       })
     | undefined;
@@ -72,27 +75,31 @@ const ADDED: Names<AddedMember> = { peerUrls: true, role: true, promote: true, z
 const WHAT_IF: Names<WhatIf> = { fail: true, failZones: true, policy: true, ignorePaused: true, command: true };
 const SET_POLICY: Names<SetPolicyOptions> = { ...CALL_OPTIONS, version: true };
 
-/** Any user may read. Commands need the role root, and a refusal says why. `cluster.memberRemove` removes a member. */
+/**
+ * Observes and controls how machines move between standby, learner and voter. Any user may read. Commands need the role
+ * root, and a refusal says why. `cluster.memberRemove` removes a member.
+ */
 export class Ladder {
   private readonly dispatcher: Dispatcher;
   private readonly observers: Observers;
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(dispatcher: Dispatcher, observers: Observers) {
     this.dispatcher = dispatcher;
     this.observers = observers;
   }
 
   /**
-   * The cluster at once, then after each change and about once a second. It needs no quorum, and goes on at another
-   * endpoint if its own fails. A slow reader skips states, but no events. It ends with the signal, or with the client.
+   * Yields the state of the cluster at once, then after each change and about once a second. Needs no quorum, and fails
+   * over to another endpoint. A slow consumer skips states, but no events. Ends when the signal is aborted or the
+   * client is closed.
    * @throws ClientError if the login is refused; DEADLINE_EXCEEDED if there is no first picture in time
    */
   observe(options: PictureOptions = {}): AsyncGenerator<ClusterPicture, void, undefined> {
     return this.observers.observe(options);
   }
 
-  /** The first picture of `observe`. */
+  /** The current state of the cluster: the first value that `observe` yields. */
   picture(options: PictureOptions = {}): Promise<ClusterPicture> {
     return this.observers.first(options);
   }
@@ -147,17 +154,17 @@ export class Ladder {
     return await this.dispatcher.ask(methods.memberAdd, request, options);
   }
 
-  /** Makes a voter of a learner that has caught up. */
+  /** Promotes a learner that has caught up to voter. */
   promote(id: number, options: CallOptions = NO_OPTIONS): Promise<PromoteMemberResponse> {
     return this.dispatcher.ask(methods.memberPromote, { id }, options);
   }
 
-  /** Makes a learner of a voter; only a command promotes it again. */
+  /** Demotes a voter to learner; only a command promotes it again. */
   demote(id: number, options: CallOptions = NO_OPTIONS): Promise<DemoteMemberResponse> {
     return this.dispatcher.ask(methods.memberDemote, { id }, options);
   }
 
-  /** Has another machine take the place of a voter; without `peerUrls`, a standby or a learner. */
+  /** Starts replacing a voter by the machine at `by.peerUrls`, or without them by a standby or a learner. */
   async replace(
     id: number,
     by: Partial<Pick<AddedMember, 'peerUrls' | 'zone'>> = {},
@@ -167,7 +174,7 @@ export class Ladder {
     return await this.dispatcher.ask(methods.memberReplace, { id, peerUrls: peerUrls as string[], zone }, options);
   }
 
-  /** Has a member replaced and removed as soon as that costs no failure tolerance. */
+  /** Marks a member for removal. A voter is replaced first if possible, and removed only once that is safe. */
   drain(id: number, options: CallOptions = NO_OPTIONS): Promise<DrainResponse> {
     return this.dispatcher.ask(methods.drain, { id, cancel: false }, options);
   }
@@ -177,8 +184,9 @@ export class Ladder {
   }
 
   /**
-   * Has a member hand over leadership and vote; then it is removed, and its process ends. Its address may return.
-   * Resolves when it has left, or after `waitMs` with `left: false` and the reason in `waitsFor`.
+   * Removes a member gracefully: it hands over its leadership and its vote, and its process shuts down. A machine with
+   * the same address may join again. Resolves when it has left, or after `waitMs` with `left: false` and the reason in
+   * `waitsFor`.
    * @throws ClientError NOT_FOUND; FAILED_PRECONDITION for the last machine; PERMISSION_DENIED without the role root
    */
   leave(id: number, options: LeaveOptions = NO_OPTIONS): Promise<LeaveResponse> {

@@ -8,9 +8,12 @@ import { checkNumber } from '../contracts/client-options.js';
 
 /** Options of `client.ladder.leave`; `timeoutMs` is for each of its calls. */
 export interface LeaveOptions extends CallOptions {
-  /** The member stays if it has not left after this time. It waits for a successor for half of it. Default 60,000. */
+  /**
+   * Milliseconds to wait; a member that has not left by then stays. It waits for a successor for half of this time.
+   * Default 60,000.
+   */
   readonly waitMs?: number | undefined;
-  /** Called with what the member waits for, whenever more than a number in it changes. */
+  /** Called with the reason for the wait whenever that changes, ignoring changes of numbers such as lag. */
   readonly onWait?: ((reason: string) => void) | undefined;
 }
 

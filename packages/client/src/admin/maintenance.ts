@@ -24,7 +24,7 @@ import { downloadSnapshot, type SnapshotOptions } from './snapshot-download.js';
 /** The result of a read through one member, and its alarms. */
 export interface Health {
   readonly healthy: boolean;
-  /** Empty if the member is healthy. */
+  /** Why the member is unhealthy; empty if it is healthy. */
   readonly reason: string;
 }
 
@@ -47,7 +47,7 @@ export class Maintenance {
   private readonly platform: Pick<Platform, 'sha256'>;
   private readonly timeoutMs: number;
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(dispatcher: Dispatcher, platform: Pick<Platform, 'sha256'>, timeoutMs: number) {
     this.platform = platform;
     this.dispatcher = dispatcher;
@@ -59,7 +59,10 @@ export class Maintenance {
     return { ...options, endpoint: text('endpoint', endpoint) };
   }
 
-  /** @param endpoint the member to ask; any role answers */
+  /**
+   * The status of one member.
+   * @param endpoint the member to ask; any role answers
+   */
   async status(endpoint: string, options: CallOptions = NO_OPTIONS): Promise<StatusResponse> {
     return await this.dispatcher.ask(methods.status, {}, this.at(endpoint, options));
   }
@@ -130,7 +133,7 @@ export class Maintenance {
   }
 
   /**
-   * A member's state as a file, in pieces; the hash at its end is checked before the iteration ends.
+   * Streams a snapshot file of a member's state in chunks. Its hash is verified before the iteration ends.
    * @throws ClientError DATA_LOSS if the hash does not match
    */
   snapshot(options: SnapshotOptions = {}): AsyncGenerator<Uint8Array, void, undefined> {
@@ -138,7 +141,8 @@ export class Maintenance {
   }
 
   /**
-   * Transfers leadership to another voter. @throws ClientError FAILED_PRECONDITION if the target is none, or is behind
+   * Transfers leadership to another voter.
+   * @throws ClientError FAILED_PRECONDITION if the target is not a voter, or is behind
    */
   moveLeader(targetId: number, options: CallOptions = NO_OPTIONS): Promise<MoveLeaderResponse> {
     return this.dispatcher.ask(methods.moveLeader, { targetId }, options);

@@ -18,18 +18,18 @@ import { compareBytes, joinBytes } from '../runtime/bytes.js';
 import { limitTime } from '../runtime/time-limit.js';
 
 export interface SnapshotProgress {
-  /** Received so far. */
+  /** Bytes received so far. */
   readonly bytes: number;
-  /** Still to come; an estimate until the last piece. */
+  /** Bytes still to come; an estimate until the last chunk. */
   readonly remainingBytes: number;
 }
 
 export interface SnapshotOptions {
   /** The member whose snapshot is read. Default: any voter. */
   readonly endpoint?: string | undefined;
-  /** Called after each piece. */
+  /** Called after each chunk. */
   readonly onProgress?: ((progress: SnapshotProgress) => void) | undefined;
-  /** Ends it with `CANCELLED`. */
+  /** Ends the download with `CANCELLED`. */
   readonly signal?: AbortSignal | undefined;
   /** Milliseconds until the first connection must be open. Default: the client's `timeoutMs`. */
   readonly timeoutMs?: number | undefined;

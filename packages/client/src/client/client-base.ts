@@ -27,7 +27,7 @@ import { startedEndpoints, votingEndpoints } from './voting-endpoints.js';
 export interface ClientDeps {
   /** `127.0.0.1:2379`, `http://host:2379`, `https://host:2379`, `unix://path`; at least one. */
   readonly endpoints: readonly string[];
-  /** For `https` endpoints. */
+  /** TLS options for `https` endpoints. */
   readonly tls?: TlsOptions | undefined;
   readonly auth?: Credentials | undefined;
   /** In place of `auth`: called before each login, so that watches and locks outlast a change of the password. */
@@ -35,8 +35,9 @@ export interface ClientDeps {
   /** In place of `auth`: a token from `auth.logIn`, or one that was issued elsewhere, such as a JWT. It is never renewed. */
   readonly token?: string | undefined;
   /**
-   * Sends nothing to any other cluster: a number as in `header.clusterId`, or the hexadecimal digits that `ctl` prints.
-   * Default: the client follows its endpoints to another cluster.
+   * Pins the client to this cluster, so that it sends no requests to another. The id is a number as in
+   * `header.clusterId`, or the hexadecimal digits that `ctl` prints. Default: the client follows its endpoints to
+   * another cluster.
    */
   readonly clusterId?: number | string | undefined;
   /** Random numbers in [0, 1), for jitter and the choice of the first endpoint. Default `Math.random`. */
@@ -89,7 +90,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   private readonly syncTimer: NodeJS.Timeout | undefined;
 
   /**
-   * Connects with the first call, not here.
+   * Creates a client, which connects on its first call.
    * @throws ClientError INVALID_ARGUMENT for wrong endpoints or options
    */
   constructor(platform: Platform, deps: ClientDeps, options: ClientOptions) {
@@ -126,7 +127,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     return this.core.dispatcher.ask(method, request, options);
   }
 
-  /** The cluster that calls go to; undefined until an endpoint has answered, unless the client is pinned. */
+  /** The id of the cluster that calls go to; undefined until an endpoint has answered, unless `clusterId` was given. */
   get clusterId(): number | undefined {
     return this.core.pool.identity.id;
   }
@@ -158,7 +159,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
 
   /** Ends watches and keep-alives, fails pending calls with CANCELLED, releases locks and leaderships, and disconnects. */
   close(): Promise<void>;
-  /** With `finish`, it waits for pending calls first. */
+  /** Closes the client. With `finish`, waits for pending calls first. */
   close(options?: CloseOptions): Promise<void>;
   async close(options?: CloseOptions): Promise<void> {
     // As a listener, this method gets a signal name, an event or an error. Only a plain object can have a misspelled option.

@@ -2,7 +2,7 @@
 // dialled as WebSockets; `https` becomes `wss`. Pure: nothing is resolved or opened.
 
 export interface Endpoint {
-  /** As the user wrote it; errors and `status(endpoint)` use this name. */
+  /** The endpoint as the user wrote it; errors and `status(endpoint)` use this name. */
   readonly name: string;
   /** The dialled URL: `ws://127.0.0.1:2379/`. Two spellings of one address have the same URL. */
   readonly url: string;

@@ -5,7 +5,7 @@ export interface Platform {
   readonly openSocket: (deps: SocketDeps, options: SocketOptions) => Socket;
   /** Undefined if the platform cannot hash in pieces; then there are no snapshots. */
   readonly sha256: (() => PieceHash) | undefined;
-  /** Default false. */
+  /** Whether endpoints may be unix sockets. Default false. */
   readonly hasUnixSockets?: boolean;
 }
 

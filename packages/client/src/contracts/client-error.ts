@@ -16,7 +16,7 @@ export interface ClusterChange {
 /** The fields of a `ClientError`. */
 export interface ClientErrorDetails {
   readonly outcome: Outcome;
-  /** Default false. */
+  /** Whether the same call may succeed later. Default false. */
   readonly retryable?: boolean;
   readonly endpoint?: string | undefined;
   readonly compactRevision?: number | undefined;
@@ -34,11 +34,11 @@ export class ClientError extends Error {
    * always `not-applied`.
    */
   readonly outcome: Outcome;
-  /** The same call may succeed later. With `outcome: 'unknown'`, repeating it may apply it twice. */
+  /** The same call may succeed later. With `outcome: 'unknown'`, retrying it may apply it twice. */
   readonly retryable: boolean;
   /** The endpoint that answered or failed, as it was configured; undefined if none was reached. */
   readonly endpoint: string | undefined;
-  /** For a watch below the compaction: the oldest revision that is left. */
+  /** For a watch whose revision was compacted: the oldest revision that is still available. */
   readonly compactRevision: number | undefined;
   /** For a call that timed out: it waited for the `answer` of `endpoint`, or for a `connection` (see `cause`). */
   readonly waitedFor?: 'answer' | 'connection' | undefined;

@@ -24,7 +24,7 @@ export interface ClientOptions {
    * and costs a small frame each time.
    */
   readonly keepAliveMs?: number;
-  /** Which failed calls are repeated, unless the call has its own `retry`. Default `safe`. */
+  /** Which failed calls are retried, unless the call has its own `retry`. Default `safe`. */
   readonly retry?: RetryMode;
   /** Find the leader and prefer it for writes and linearizable reads, which saves a hop. Default true. */
   readonly followLeader?: boolean;
@@ -32,14 +32,15 @@ export interface ClientOptions {
   readonly excludeLearners?: boolean;
   /**
    * If no voter is connected and an endpoint turns out to be a learner, ask it for the voters, and add their client
-   * URLs to the endpoints. `ladder.observe` then also goes on at members that are no endpoints. Default false.
+   * URLs to the endpoints. `ladder.observe` then also fails over to members that are not among the endpoints. Default
+   * false.
    */
   readonly findVoters?: boolean;
   /**
-   * Which reads go to members that do not vote, to take load off the voters. `none`; `serializable`: those ranges, which
-   * any learner serves; `all`: all ranges, read-only transactions and watches, which readers serve (`member add
-   * --reader`). Readers are discovered, and voters serve whatever a reader cannot. Needs `excludeLearners` and
-   * `followLeader`, which find out who votes. Default `none`.
+   * Which reads go to members that do not vote, to take load off the voters. `none`; `serializable`: serializable
+   * ranges, which any learner serves; `all`: all ranges, read-only transactions and watches, which readers serve
+   * (`member add --reader`). Readers are discovered, and voters serve whatever a reader cannot. Needs `excludeLearners`
+   * and `followLeader`, which find out who votes. Default `none`.
    */
   readonly readers?: ReadersMode;
   /** How long until a learner or standby is asked for its role again, and readers are listed and retried. Default 10 000 ms. */

@@ -6,8 +6,8 @@ import { etcdErrorName, type Outcome, type RpcStatus, StatusCode } from '@unders
 export type CallKind = 'read' | 'idempotent' | 'write';
 
 /**
- * `safe` repeats reads, idempotent calls, and writes that were certainly not applied. `at-least-once` also repeats a
- * write whose outcome is unknown: it may be applied twice. `never` repeats nothing.
+ * `safe` retries reads, idempotent calls, and writes that were certainly not applied. `at-least-once` also retries a
+ * write whose outcome is unknown: it may be applied twice. `never` retries nothing.
  */
 export type RetryMode = 'safe' | 'at-least-once' | 'never';
 
@@ -69,7 +69,7 @@ export function outcomeFor(kind: CallKind, outcome: Outcome): Outcome {
   return kind === 'read' ? 'not-applied' : outcome;
 }
 
-/** Whether the call is repeated, if its timeout allows. */
+/** Whether the call is retried, if its timeout allows. */
 export function shouldRetry(kind: CallKind, mode: RetryMode, failure: Failure): boolean {
   if (!failure.transient || mode === 'never') return false;
   return failure.outcome === 'not-applied' || kind !== 'write' || mode === 'at-least-once';

@@ -13,5 +13,5 @@ export interface TlsOptions {
   readonly servername?: string;
 }
 
-/** As in Go, a trusted intermediate authority counts without its root. */
+/** As in Go, a trusted intermediate CA counts without its root. */
 export const TRUST = { allowPartialTrustChain: true } as const;

@@ -33,17 +33,17 @@ export class Leadership extends Ownership {
 export class Elections {
   private readonly keyspace: Keyspace;
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(keyspace: Keyspace) {
     this.keyspace = keyspace;
   }
 
-  /** Resolves when this client leads. @throws ClientError CANCELLED by the signal */
+  /** Joins the election with `value`, and resolves when this client is the leader. */
   async campaign(name: string, value: string, options: OwnershipOptions = {}): Promise<Leadership> {
     return new Leadership(await QueueEntry.take(this.keyspace, name, options, { value }));
   }
 
-  /** The leader's key and what it proclaims; undefined while nobody leads. */
+  /** The leader's key and value; undefined if there is no leader. */
   async leader(name: string, options: CallOptions = NO_OPTIONS): Promise<KeyValue | undefined> {
     const { kvs } = await this.keyspace.getAll(`${name}/`, { ...options, ...FIRST });
     return kvs[0];

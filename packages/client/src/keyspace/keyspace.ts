@@ -101,14 +101,14 @@ const PAGE_KEYS = 1000;
 
 /** The keys under a prefix, with their watches, locks and elections. */
 export class Keyspace {
-  /** Leases are shared by all keyspaces. */
+  /** The lease API. Leases are shared by all keyspaces. */
   readonly lease: Leases;
   /** Elections under this prefix. */
   readonly election: Elections;
   private readonly deps: KeyspaceDeps;
   private readonly prefix: KeyPrefix;
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(deps: KeyspaceDeps, prefix: Uint8Array) {
     this.deps = deps;
     this.prefix = new KeyPrefix(prefix);
@@ -124,7 +124,7 @@ export class Keyspace {
     return this.deps.pool.identity.signal;
   }
 
-  /** The keyspace of a prefix: the key `app/x` of this one is `x` there. */
+  /** Returns a keyspace that adds `prefix` to all keys: with the prefix `app/`, its key `x` is stored as `app/x`. */
   namespace(prefix: Bytes): Keyspace {
     return new Keyspace(this.deps, joinBytes(this.prefix.bytes, toBytes(prefix, 'prefix')));
   }
@@ -207,8 +207,8 @@ export class Keyspace {
   }
 
   /**
-   * Stores what `change` makes of the key, atomically, and resolves with the key as it is then. If another writer was
-   * faster, `change` is called again, so it must have no other effect. The key keeps its lease.
+   * Atomically replaces the key's value by the result of `change`, and resolves with the updated key. After a conflict
+   * with another writer, `change` is called again, so it must have no side effects. The key keeps its lease.
    * @throws ClientError, with `outcome: 'unknown'` if the change may have been applied (once); or what `change` throws
    */
   update(key: Bytes, change: Updater, options: UpdateOptions = {}): Promise<KeyValue | undefined> {

@@ -6,8 +6,9 @@ import { Ownership } from './ownership.js';
 const RELEASE_MS = 1000;
 
 /**
- * Held until `release`, or until its lease is lost. A process that was paused may continue although another one holds
- * the lock by now: send `fencingToken` with each write to the protected resource, and refuse lower tokens there.
+ * A distributed lock, held until `release`, or until its lease is lost. A process that was paused may continue although
+ * another one holds the lock by now: send `fencingToken` with each write to the protected resource, and refuse lower
+ * tokens there.
  */
 export class Lock extends Ownership {
   /**

@@ -4,12 +4,12 @@ import type { QueueEntry } from './queue-entry.js';
 export abstract class Ownership implements AsyncDisposable {
   protected readonly entry: QueueEntry;
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(entry: QueueEntry) {
     this.entry = entry;
   }
 
-  /** Exists as long as the lock or leadership is held. */
+  /** The owner's key, which exists as long as the lock or leadership is held. */
   get key(): string {
     return this.entry.key;
   }
@@ -18,13 +18,13 @@ export abstract class Ownership implements AsyncDisposable {
     return this.entry.lease;
   }
 
-  /** Greater than the token of every earlier owner. */
+  /** A number that is greater than that of every earlier owner, so that other systems can reject a stale one. */
   get fencingToken(): number {
     return this.entry.createRevision;
   }
 
   /**
-   * About the request that joined the queue: the Raft term of its answer, and whether it was repeated. If it was, the
+   * About the request that joined the queue: the Raft term of its answer, and whether it was retried. If it was, the
    * first attempt may still arrive and create the key again, so revoke a lease that you provided after the release.
    */
   get request(): { readonly raftTerm: number; readonly repeated: boolean } {

@@ -19,9 +19,12 @@ import { Tenure } from './tenure.js';
 
 /** Options of locks and elections. */
 export interface OwnershipOptions {
-  /** Seconds until an owner that died loses its place. Default 10. */
+  /** The TTL of the lease in seconds: how long a crashed owner keeps the lock or leadership. Default 10. */
   readonly ttl?: number | undefined;
-  /** A lease that the caller keeps alive and ends. Callers that share one still take turns. Default: a lease of its own. */
+  /**
+   * A lease that the caller renews and revokes. Callers that share one still exclude each other. Default: a new lease
+   * that the client manages.
+   */
   readonly lease?: LeaseId | undefined;
   /** Ends the wait with `CANCELLED`, and leaves the queue. A lock or leadership that is already held is kept. */
   readonly signal?: AbortSignal | undefined;

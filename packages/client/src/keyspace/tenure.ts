@@ -73,7 +73,7 @@ export class Tenure {
     this.lost.abort(reason);
   }
 
-  /** What happens to the place afterwards is not reported. */
+  /** Stops tracking the lock; `lostSignal` no longer fires. */
   end(): void {
     const { cleanups = [] } = this;
     this.cleanups = undefined;

@@ -12,7 +12,8 @@ export interface KeyValueJson {
 }
 
 /**
- * `key` and `value` are views of the whole answer: copy with `slice()` what is kept for long, and do not write to them.
+ * One version of a key. `key` and `value` share memory with the whole response: do not modify them, and copy them with
+ * `new Uint8Array(bytes)` to keep them for long.
  */
 export class KeyValue {
   readonly key: Uint8Array;
@@ -23,7 +24,7 @@ export class KeyValue {
   readonly modRevision: number;
   /** Number of puts since the creation: 1 for the first, 0 for a delete. */
   readonly version: number;
-  /** 0n for none. */
+  /** The id of the key's lease; 0n for none. */
   readonly lease: bigint;
 
   constructor(wire: WireKeyValue) {

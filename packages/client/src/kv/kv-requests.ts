@@ -37,7 +37,7 @@ export interface ReadFields {
 export interface RangeFields extends ReadFields {
   /** The most keys to return. Default 0: all. */
   readonly limit?: number | undefined;
-  /** Default: by key, ascending. */
+  /** The field to sort by. Default: the key, ascending. */
   readonly sortBy?: 'key' | 'version' | 'create' | 'modify' | 'value' | undefined;
   readonly order?: 'ascend' | 'descend' | undefined;
   readonly keysOnly?: boolean | undefined;

@@ -12,14 +12,14 @@ import { KeyValue, wrapKeyValue } from './key-value.js';
 /** The result of `put`. */
 export interface PutResult {
   readonly header: ResponseHeader;
-  /** The previous version; only if it was asked for and existed. */
+  /** The previous version, if the option `prevKv` was set and the key existed. */
   readonly prevKv: KeyValue | undefined;
 }
 
 /** The result of `get`. */
 export interface GetResult {
   readonly header: ResponseHeader;
-  /** Undefined if the key does not exist. */
+  /** The key and its value; undefined if the key does not exist. */
   readonly kv: KeyValue | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface RangeResult {
   readonly kvs: readonly KeyValue[];
   /** There are more keys than `limit`. */
   readonly more: boolean;
-  /** Keys in the range, whatever the limit. */
+  /** The number of keys in the range, regardless of `limit`. */
   readonly count: number;
 }
 
@@ -38,7 +38,7 @@ export interface DeleteResult {
   readonly header: ResponseHeader;
   /** How many keys were deleted. */
   readonly deleted: number;
-  /** Only if it was asked for. */
+  /** The deleted keys; empty unless the option `prevKv` was set. */
   readonly prevKvs: readonly KeyValue[];
 }
 

@@ -87,7 +87,7 @@ export const op = {
 } as const;
 
 export interface TxnSpec<S extends Ops = Ops, F extends Ops = Ops> {
-  /** All must hold. Default none: `success` is executed. */
+  /** The comparisons that must all hold for `success` to run; otherwise `failure` runs. Default: none. */
   readonly compare?: readonly Compare[] | undefined;
   readonly success?: S | undefined;
   readonly failure?: F | undefined;

@@ -33,7 +33,8 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
   readonly id: bigint;
   /**
    * Aborted with the error when the lease is lost, and when the keeper is closed, since it then no longer renews the
-   * lease. Pass it to work that must stop without the lease. Reading `aborted` looks at the clock.
+   * lease. Pass it to work that must stop without the lease. Reading `aborted` checks for expiry, so it is accurate
+   * even after the event loop was blocked.
    */
   readonly lostSignal: AbortSignal;
   private readonly deps: KeepAliveDeps;
@@ -47,7 +48,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
   // on the clock of performance.now(); Infinity until the lease's time is known
   private expiresAtMs: number;
 
-  /** For `Leases.keepAlive`. */
+  /** Not for applications: use `Leases.keepAlive`. */
   constructor(deps: KeepAliveDeps, id: bigint, { ttl, signal }: LeaseKeeperOptions, onEnd: () => void) {
     super();
     if (ttl !== undefined && !(ttl >= 0)) throw wrong('ttl', ttl, 'a number of seconds');

@@ -17,7 +17,7 @@ import { type KeepAliveDeps, renewOnce } from './keep-alive.js';
 import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
 
 export interface GrantOptions extends CallOptions {
-  /** Default: the server chooses. */
+  /** The id of the new lease. Default: the server chooses. */
   readonly id?: LeaseId | undefined;
 }
 
@@ -34,7 +34,7 @@ const TIME_TO_LIVE_OPTIONS: Names<TimeToLiveOptions> = { ...CALL_OPTIONS, keys: 
 
 const { methods } = LeaseService;
 
-/** Calls about leases. */
+/** Grants, renews, revokes and lists leases. */
 export class Leases {
   private readonly dispatcher: Dispatcher;
   private readonly deps: KeepAliveDeps;
@@ -42,7 +42,7 @@ export class Leases {
   // emits each new keeper, under the id of its lease; any number of locks may listen for one lease
   private readonly started = new EventEmitter<Record<string, [keeper: LeaseKeeper]>>().setMaxListeners(0);
 
-  /** For `Client`. */
+  /** Not for applications: a `Client` creates the instances. */
   constructor(deps: KeepAliveDeps, keepers: Set<LeaseKeeper>) {
     this.dispatcher = deps.dispatcher;
     this.deps = deps;
@@ -95,7 +95,7 @@ export class Leases {
     return () => void this.started.off(String(id), callback);
   }
 
-  /** `ttl` is -1 if the lease does not exist. */
+  /** The remaining time of a lease, in seconds. `ttl` is -1 if the lease does not exist. */
   async timeToLive(id: LeaseId, options: TimeToLiveOptions = NO_OPTIONS): Promise<LeaseTimeToLiveResponse> {
     const request = { id: leaseId(id), keys: options.keys ?? false };
     return await this.dispatcher.ask(methods.leaseTimeToLive, request, options, TIME_TO_LIVE_OPTIONS);

@@ -48,7 +48,7 @@ export class LockLeases {
     instances.set(leases, this);
   }
 
-  /** Those of the same client. */
+  /** The instance of the client that owns `leases`. */
   static of(leases: Leases): LockLeases {
     return instances.get(leases) as LockLeases;
   }

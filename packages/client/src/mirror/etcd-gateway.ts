@@ -103,7 +103,7 @@ export class EtcdGateway {
     return txnResult(await this.ask(KVService.methods.txn, txnRequest(txn), options, 'unknown'));
   }
 
-  /** Closes idle connections. */
+  /** Closes all connections. */
   async close(): Promise<void> {
     this.agent.destroy();
   }

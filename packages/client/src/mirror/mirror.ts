@@ -26,7 +26,7 @@ export interface MirrorProgress {
    * A revision of the source: everything up to it is in the destination. In `copy`, the revision that is being copied.
    */
   readonly revision: number;
-  /** Number written so far. */
+  /** The number of puts written to the destination so far. */
   readonly puts: number;
   readonly deletes: number;
 }
@@ -57,7 +57,7 @@ export interface MirrorCheck {
   readonly keys: number;
   /** Number of keys that differ; 0 for a correct mirror. */
   readonly differences: number;
-  /** The first few of them. */
+  /** The first ten differences at most. */
   readonly examples: readonly Difference[];
 }
 

@@ -10,7 +10,7 @@ const NODE: Platform = { openSocket, sha256: () => createHash('sha256'), hasUnix
 /** A connection to a cluster: the keyspace of all keys, and calls about leases, members and users. */
 export class Client extends ClientBase {
   /**
-   * Connects with the first call, not here.
+   * Creates a client, which connects on its first call.
    * @throws ClientError INVALID_ARGUMENT for wrong endpoints or options
    */
   constructor(deps: ClientDeps, options: ClientOptions = {}) {

@@ -39,7 +39,7 @@ export function sleep(ms: number, signal: AbortSignal): Promise<boolean> {
   });
 }
 
-/** Returns the function that cancels it. */
+/** Runs `task` after a delay of any length; returns a function that cancels it. */
 export function after(ms: number, task: () => void): () => void {
   let timer: ReturnType<typeof setTimeout>;
   const wait = (leftMs: number): void => {

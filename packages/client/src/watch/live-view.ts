@@ -65,7 +65,7 @@ export class LiveView extends EventEmitter<LiveViewEvents> implements AsyncDispo
     this.history = deps.keyspace.clusterSignal;
   }
 
-  /** For `Client.view`. */
+  /** Not for applications: use `Client.view`. */
   static async open(deps: LiveViewDeps, keys: Bytes | KeyRange, options: ViewOptions): Promise<LiveView> {
     const { consistency, timeoutMs = deps.timeoutMs, signal } = known(options, VIEW_OPTIONS);
     checkSignal(signal);
@@ -80,7 +80,7 @@ export class LiveView extends EventEmitter<LiveViewEvents> implements AsyncDispo
     return view;
   }
 
-  /** By the whole key, as for `Client.get`. Undefined if it does not exist, or is outside the view. */
+  /** Looks up a key by its full name, as `Client.get` does. Undefined if it does not exist, or is outside the view. */
   get(key: Bytes): KeyValue | undefined {
     return this.entries.get(binaryText(toBytes(key)));
   }
@@ -193,7 +193,7 @@ export class LiveView extends EventEmitter<LiveViewEvents> implements AsyncDispo
   }
 }
 
-/** Otherwise each key would keep the whole frame that it came in. */
+/** Copies a key and its value, which would otherwise keep the whole frame that they came in alive. */
 function detached(kv: KeyValue): KeyValue {
   return new KeyValue({ ...kv, key: new Uint8Array(kv.key), value: new Uint8Array(kv.value) });
 }

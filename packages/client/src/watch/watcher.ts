@@ -23,7 +23,7 @@ export interface WatchOptions {
   readonly progress?: boolean | undefined;
   /** Leave out puts, or deletes. */
   readonly ignore?: 'puts' | 'deletes' | undefined;
-  /** Only this endpoint. Default: any voter, or a reader with `readers: 'all'`; another after a failure. */
+  /** Watch only at this endpoint. Default: any voter, or a reader with `readers: 'all'`; another after a failure. */
   readonly endpoint?: string | undefined;
   /** Closes the watcher. */
   readonly signal?: AbortSignal | undefined;
@@ -41,9 +41,9 @@ const WATCH_OPTIONS: Names<WatchOptions> = {
 /** One change of one key. */
 export interface WatchEvent {
   readonly type: 'put' | 'delete';
-  /** For a delete: the key, the revision of the delete, and an empty value. */
+  /** The key after the change. For a delete: the key, the revision of the delete, and an empty value. */
   readonly kv: KeyValue;
-  /** The previous version; only if it was asked for. */
+  /** The previous version, if the key existed. A watch needs the option `prevKv` for it. */
   readonly prevKv: KeyValue | undefined;
 }
 
@@ -65,7 +65,10 @@ export interface WatcherDeps extends WatchStreamDeps {
   readonly onConnection?: (connected: boolean) => void;
 }
 
-/** Can be iterated once, by events or by `updates()`; leaving the loop closes it. */
+/**
+ * A watch that resumes after reconnects without missing or repeating events. It can be iterated once, by events or by
+ * `updates()`; leaving the loop closes it.
+ */
 export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
   /** Resolves with a header when the server first begins to watch: all events after that revision are received. */
   readonly started: Promise<ResponseHeader>;
@@ -85,7 +88,7 @@ export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
   private readonly onEnd: (watcher: Watcher) => void;
   private neverStarted: (error: ClientError) => void = () => {};
 
-  /** For `Client.watch`. */
+  /** Not for applications: use `Client.watch`. */
   constructor(deps: WatcherDeps, keys: Bytes | KeyRange, options: WatchOptions) {
     known(options, WATCH_OPTIONS);
     this.onEnd = deps.onEnd;
@@ -139,8 +142,9 @@ export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   /**
-   * Whole answers instead of single events; with `progress` also those without events.
-   * @throws ClientError OUT_OF_RANGE with `compactRevision` or `clusterChange`, or the reason why the server refuses the watch
+   * Yields batches of whole revisions instead of single events; with `progress`, also empty ones.
+   * @throws ClientError OUT_OF_RANGE with `compactRevision` or `clusterChange`, or the reason why the server refuses
+   * the watch
    */
   async *updates(): AsyncGenerator<WatchUpdate, void, undefined> {
     try {
@@ -157,7 +161,10 @@ export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
     }
   }
 
-  /** @throws ClientError like `updates` */
+  /**
+   * Yields the events one by one.
+   * @throws ClientError like `updates`
+   */
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent, void, undefined> {
     for await (const { events } of this.updates()) {
       this.current = events;

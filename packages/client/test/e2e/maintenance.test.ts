@@ -20,7 +20,7 @@ describe('with one server', { timeout: START_MS }, () => {
     await cluster?.stop();
   });
 
-  it('a snapshot comes in pieces with its progress, and has the hash at its end', async () => {
+  it('a snapshot streams in chunks, reports progress, and ends with its hash', async () => {
     const value = 'x'.repeat(20_000);
     for (let n = 0; n < 50; n++) await client.put(`big/${n}`, value);
     const progress: number[] = [];
@@ -57,7 +57,7 @@ describe('with one server', { timeout: START_MS }, () => {
     expect((await client.get('h')).kv?.text()).toBe('2');
   });
 
-  it('one holds a lock, the next waits for it and has a greater fencing token', async () => {
+  it('a second client waits for a held lock, and gets a greater fencing token', async () => {
     const first = await client.lock('mutex');
     let taken = false;
     const second = other.lock('mutex').then((lock) => {
@@ -73,7 +73,7 @@ describe('with one server', { timeout: START_MS }, () => {
     expect((await client.getAll('mutex/')).count).toBe(0);
   });
 
-  it('an aborted wait leaves the line', async () => {
+  it('an aborted wait leaves the queue', async () => {
     await using _held = await client.lock('busy');
     const abort = new AbortController();
     const waiting = other.lock('busy', { signal: abort.signal });

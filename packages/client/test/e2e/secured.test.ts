@@ -22,7 +22,7 @@ describe('users and roles', { timeout: START_MS }, () => {
     await cluster?.stop();
   });
 
-  it('credentials are of no use and do no harm while authentication is off, and count once it is on', async () => {
+  it('credentials are ignored while authentication is disabled, and used once it is enabled', async () => {
     await root.put('before', '1');
     await root.auth.userAdd('root', { password: 'r1' });
     await root.auth.userGrantRole('root', 'root');
@@ -78,7 +78,7 @@ describe('users and roles', { timeout: START_MS }, () => {
     await Promise.all([lock.release(), next, bob.ladder.picture()]);
   });
 
-  it('a changed password ends what the old one opened, and calls without a user are refused', async () => {
+  it('a password change invalidates the old login, and calls without a user are refused', async () => {
     await root.auth.userChangePassword('alice', 'a2');
     const old = new Client({ endpoints: cluster.endpoints, auth: { user: 'alice', password: 'a1' } });
     await expect(old.get('before')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
@@ -137,7 +137,7 @@ describe.skipIf(lacks('openssl'))('TLS', { timeout: START_MS }, () => {
     return { ca: readFileSync(ca), cert: readFileSync(client.cert), key: readFileSync(client.key) };
   }
 
-  it('a client with the authority and a certificate reads, writes and watches', async () => {
+  it('a client with the CA and a certificate reads, writes and watches', async () => {
     await using client = new Client({ endpoints: [endpoint], tls: tls() });
     const watcher = client.watch('a');
     await watcher.started;
