@@ -1,17 +1,43 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { promises as fs } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { lockLevel, openLevelStore } from '../src/index.js';
 import { completed } from '../src/testing/index.js';
 import { temporaryDirectory } from './temporary-directory.js';
 
 async function contentOf(directory: string): Promise<Record<string, string>> {
-  const names = await readdir(directory);
+  // Windows lets nobody read a lock that is held.
+  const names = (await readdir(directory)).filter((name) => name !== 'LOCK');
   const files = names.map(async (name) => [name, (await readFile(join(directory, name))).toString('hex')] as const);
   return Object.fromEntries(await Promise.all(files));
 }
+
+/** Returns the error output. */
+function openInOtherProcess(directory: string): string {
+  const script = `await new (await import('level')).Level(process.argv[1]).open()`;
+  const other = spawnSync(process.execPath, ['--input-type=module', '-e', script, directory], {
+    cwd: import.meta.dirname,
+  });
+  return other.stderr.toString();
+}
+
+test('a lock keeps LevelDB out until it is released, also where symbolic links are refused', async () => {
+  const symlink = vi.spyOn(fs, 'symlink').mockRejectedValue(new Error('EPERM'));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    symlink.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const directory = await temporaryDirectory();
+  const release = await lockLevel(directory);
+  expect(openInOtherProcess(directory)).toContain('LEVEL_LOCKED');
+  await release();
+  expect(openInOtherProcess(directory)).toBe('');
+});
 
 test('a store that another process has open cannot be locked, and can once that process is gone', async () => {
   const directory = await temporaryDirectory();
@@ -34,11 +60,7 @@ test.each([lockLevel, openLevelStore])(
     const directory = await temporaryDirectory();
     const store = await openLevelStore(directory);
     await expect(take(`${directory}/.`)).rejects.toMatchObject({ name: 'StoreError', code: 'locked' });
-    const script = `await new (await import('level')).Level(process.argv[1]).open()`;
-    const other = spawnSync(process.execPath, ['--input-type=module', '-e', script, directory], {
-      cwd: import.meta.dirname,
-    });
-    expect(other.stderr.toString()).toContain('LEVEL_LOCKED');
+    expect(openInOtherProcess(directory)).toContain('LEVEL_LOCKED');
     await completed((done) => store.close(done));
     await (await lockLevel(directory))();
   },
