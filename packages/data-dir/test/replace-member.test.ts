@@ -1,4 +1,4 @@
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type DataDirectory, replaceMember } from '@understudy/cluster/internal';
 import { closeStore } from '@understudy/state-machine';
@@ -63,4 +63,18 @@ it.each([installCopy, finishReplacement, lockMember])('%o stops if a listing fai
   const disk: Disk = { ...systemDisk, list: () => Promise.reject(new Error('EIO')) };
   await expect(use(path, disk)).rejects.toThrow('EIO');
   expect(await filesIn(path)).toEqual(files);
+});
+
+it('on Windows, the lock is made read-only and released before the member is renamed', async () => {
+  const lock = 'member/wal/log/LOCK';
+  const path = await directoryWith({ ...OLD, [lock]: '', 'member.next/data': 'new' });
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => platform.mockRestore());
+  let writeBitsAtRelease: number | undefined;
+  const release = async (): Promise<void> => {
+    writeBitsAtRelease ??= (await stat(join(path, lock))).mode & 0o222;
+  };
+  await finishReplacement(path, { ...systemDisk, lockStore: async () => release });
+  expect(writeBitsAtRelease).toBe(0);
+  expect(await filesIn(path)).toEqual(NEW);
 });

@@ -2,6 +2,7 @@
  * The layout of a data directory: the files of the member, archived data of removed members, and the copy that replaces
  * a member atomically.
  */
+import { chmod } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Disk, systemDisk } from '@understudy/store';
 import { formatId } from '../records/member-id.js';
@@ -84,14 +85,17 @@ export function commitCopy(path: string): Promise<void> {
 
 /**
  * Moves a committed copy, if there is one, to the member's place, and deletes leftovers. The member must be locked. The
- * former member is deleted only when its replacement is in place; throws DirectoryError if that is missing.
+ * former member is deleted only when its replacement is in place; throws DirectoryError if that is missing. `release`
+ * is the result of `lockMember`; the caller still has to call it.
  */
-export async function installCopy(path: string, disk: Disk = systemDisk): Promise<void> {
+export async function installCopy(path: string, disk: Disk = systemDisk, release?: () => Promise<void>): Promise<void> {
   const [member, next, former] = [join(path, MEMBER), join(path, NEXT), join(path, FORMER)];
   const names = await namesIn(path, disk);
   if (names.includes(NEXT)) {
     if (names.includes(MEMBER)) {
       await disk.remove(former);
+      // Windows renames no folder with an open file, and the lock is one.
+      if (process.platform === 'win32') await fenceMember(path).then(release);
       await disk.rename(member, former);
     }
     await disk.rename(next, member);
@@ -101,6 +105,16 @@ export async function installCopy(path: string, disk: Disk = systemDisk): Promis
     );
   }
   for (const left of [copyPath(path), former]) await disk.remove(left);
+}
+
+/**
+ * Keeps every process from opening a member whose replacement is committed, also after its lock is released: LevelDB
+ * cannot take a read-only lock file. On Windows `lockMember` can, so an interrupted replacement is still finished.
+ */
+async function fenceMember(path: string): Promise<void> {
+  await chmod(join(dataDirectoryOf(path).wal, 'log', 'LOCK'), 0o400).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error;
+  });
 }
 
 /** Call it before using the member's files: a process may have been killed while it replaced them. */
@@ -114,7 +128,7 @@ export async function finishReplacement(path: string, disk: Disk = systemDisk): 
   // The process that has the lock finishes the replacement itself.
   if (release === null) return;
   try {
-    await installCopy(path, disk);
+    await installCopy(path, disk, release);
   } finally {
     await release();
   }

@@ -37,7 +37,7 @@ export async function replaceMember<T>(dataDir: string, change: (copy: DataDirec
     const outcome = await change(partsOf(building));
     await finishTree(building, member);
     await commitCopy(dataDir);
-    await installCopy(dataDir);
+    await installCopy(dataDir, systemDisk, release);
     return outcome;
   } finally {
     await rm(building, { recursive: true, force: true });

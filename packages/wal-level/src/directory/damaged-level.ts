@@ -62,7 +62,7 @@ export async function rebuildLevel(
       if (toWalError(error, `rebuild ${path}`).code === 'full') return false;
       throw error;
     });
-    if (isAccepted) await setAside(disk, path).then(() => disk.rename(rebuilt, path));
+    if (isAccepted) await setAside(disk, path, release).then(() => disk.rename(rebuilt, path));
     else await disk.remove(rebuilt);
     return isAccepted;
   } finally {
@@ -78,8 +78,10 @@ export async function isRebuildPending(disk: Disk, directory: string): Promise<b
 }
 
 /** Renames a damaged store for later analysis, and deletes the one kept before. The caller holds its lock. */
-export async function setAside(disk: Disk, path: string): Promise<void> {
+export async function setAside(disk: Disk, path: string, release: () => Promise<void>): Promise<void> {
   await disk.remove(`${path}.damaged`);
+  // Windows renames no folder with an open file: neither with this lock, nor if another process takes it meanwhile.
+  if (process.platform === 'win32') await release();
   await disk.rename(path, `${path}.damaged`);
 }
 

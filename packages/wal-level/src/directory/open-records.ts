@@ -140,7 +140,7 @@ async function openLevel(disk: Disk, options: OpenRecordsOptions, segments: stri
         }
         // The files were read without the lock: another process may have just changed them.
         const release = await disk.lockStore(path);
-        await setAside(disk, path).finally(release);
+        await setAside(disk, path, release).finally(release);
         return { store: await disk.openStore(path, level), damage: isLockOnly ? null : damage, fault };
       },
     );
