@@ -21,6 +21,7 @@ export interface RestorePlace {
 }
 
 const MARK = '.restoring-';
+const DATA = 'data';
 const RANDOM = /^[0-9a-f]{8}$/;
 /** A file system has it on a new volume. */
 const LOST_AND_FOUND = 'lost+found';
@@ -32,7 +33,7 @@ export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
   const exists = await isEmptyDirectory(dataDir);
   const name = `${MARK}${randomBytes(4).toString('hex')}`;
   const folder = exists ? join(dataDir, name) : `${dataDir}${name}`;
-  const path = join(folder, 'data');
+  const path = join(folder, DATA);
   await mkdir(dirname(folder), { recursive: true });
   await mkdir(folder, { mode: 0o700 });
   const release = await lockLevel(folder);
@@ -45,10 +46,7 @@ export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
       await finishTree(directory.member, dataDir);
       return renameDurably(directory.member, dataDirectoryOf(dataDir).member);
     },
-    close: async () => {
-      await rm(folder, { recursive: true, force: true });
-      await release();
-    },
+    close: () => removeLocked(folder, release),
   };
 }
 
@@ -59,8 +57,10 @@ export async function isEmptyDirectory(dataDir: string): Promise<boolean> {
     throw dataDirError(`"${dataDir}" cannot be used: ${error.message}`);
   });
   if (names === null) return false;
-  if (names.every((name) => name === LOST_AND_FOUND || isRestoreFolder(name, MARK))) return true;
-  throw dataDirError(`"${dataDir}" exists`);
+  const found = names.filter((name) => name !== LOST_AND_FOUND && !isRestoreFolder(name, MARK));
+  if (found.length === 0) return true;
+  const looksEmpty = found.every((name) => name.startsWith('.'));
+  throw dataDirError(`"${dataDir}" exists${looksEmpty ? ` and has hidden files: ${found.join(', ')}` : ''}`);
 }
 
 /** The message names the flag without dashes, as etcd's restore does. */
@@ -81,8 +81,12 @@ async function removeUnfinished(parent: string, beginning: string): Promise<void
       if (error.code === 'locked') return null;
       throw error;
     });
-    if (release === null) continue;
-    await rm(folder, { recursive: true, force: true });
-    await release();
+    if (release !== null) await removeLocked(folder, release);
   }
+}
+
+/** The lock file goes last, since Windows does not delete it while it is held. */
+async function removeLocked(folder: string, release: () => Promise<void>): Promise<void> {
+  await rm(join(folder, DATA), { recursive: true, force: true }).finally(release);
+  await rm(folder, { recursive: true, force: true });
 }

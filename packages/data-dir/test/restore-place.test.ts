@@ -24,3 +24,8 @@ it('a directory that cannot be listed is not treated as absent', async () => {
   await symlink(path, path);
   await expect(openRestorePlace(path)).rejects.toThrow('ELOOP');
 });
+
+it('the refusal of a directory that looks empty names its hidden files', async () => {
+  const path = await directoryWith({ '.DS_Store': '' });
+  await expect(openRestorePlace(path)).rejects.toThrow('exists and has hidden files: .DS_Store');
+});
