@@ -1,5 +1,6 @@
 /** Room on the system's volumes. */
 import { randomFillSync } from 'node:crypto';
+import type { StatsFs } from 'node:fs';
 import { open, rm, statfs } from 'node:fs/promises';
 
 /** Small: once glibc has freed a large block, it keeps more unused memory. */
@@ -7,8 +8,9 @@ const CHUNK_BYTES = 64 * 1024;
 
 /** Infinity on a file system that reports no size, as some on a network or in user space do. */
 export async function freeBytes(folder: string): Promise<number> {
-  const { bavail, blocks, bsize } = await statfs(folder);
-  return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
+  // Blocks are counted in `frsize`, which older Node versions omit. On Docker Desktop's shared folders, `bsize` is larger.
+  const { bavail, blocks, bsize, frsize }: StatsFs & { readonly frsize?: number } = await statfs(folder);
+  return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * (frsize || bsize);
 }
 
 /** Writes the whole file, since a sparse one takes no room. */

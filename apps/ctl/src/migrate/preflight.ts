@@ -1,5 +1,5 @@
 // The checks before the copy and before the fence: gathers the facts of both sides, and changes neither.
-import { access, constants, statfs } from 'node:fs/promises';
+import { access, constants } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import {
   AlarmAction,
@@ -9,6 +9,7 @@ import {
   LeaseService,
   MaintenanceService,
 } from '@understudy/protocol';
+import { systemDisk } from '@understudy/store';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { isAuthEnabled } from './etcd-tables.js';
 import { isFenced, type Move } from './move.js';
@@ -78,8 +79,7 @@ async function tmpdirFacts(): Promise<Facts['tmpdir']> {
   const path = tmpdir();
   try {
     await access(path, constants.W_OK);
-    const { bavail, bsize } = await statfs(path);
-    return { path, freeBytes: bavail * bsize };
+    return { path, freeBytes: (await systemDisk.freeBytes?.(path)) ?? Number.POSITIVE_INFINITY };
   } catch {
     return { path, freeBytes: null };
   }
