@@ -58,7 +58,8 @@ export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, opti
       return socket.bufferedAmount;
     },
     get bytesRead() {
-      return tcp?.bytesRead ?? 0;
+      // Bun has its own `ws`, which does not expose the TCP socket.
+      return tcp?.bytesRead;
     },
     send: (frame, sent) => socket.send(frame, SEND_OPTIONS, sent),
     pauseReading: () => socket.pause(),
