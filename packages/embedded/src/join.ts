@@ -2,6 +2,7 @@
 import type { Cluster } from './cluster.js';
 import { type JoinOptions, resolveOptions } from './contracts/join-options.js';
 import { memberProgram } from './link/member-program.js';
+import { checkPlatform } from './link/platform.js';
 
 /**
  * Starts the member of this copy, and resolves when its port and data are open. It does not wait for the other copies:
@@ -10,6 +11,7 @@ import { memberProgram } from './link/member-program.js';
  * @throws ClusterError `invalid-argument`, or `cannot-start`; nothing is left running then
  */
 export async function join(options: JoinOptions): Promise<Cluster> {
+  checkPlatform();
   const resolved = resolveOptions(options);
   const program = memberProgram();
   if (resolved.warning !== null) resolved.logger.warn({ code: 'no-expected-copies' }, resolved.warning);
