@@ -18,6 +18,8 @@ interface Node {
   readonly process: ServerProcess;
 }
 
+/** Stands for the node's own address. macOS has only one IPv4 address on loopback. */
+const SECOND_HOST = process.platform === 'darwin' ? '[::1]' : '127.0.0.2';
 const GOOD = { '/livez': 200, '/readyz': 200, '/health': 200 };
 const ALIVE = { '/livez': 200, '/readyz': 503, '/health': 503 };
 
@@ -50,7 +52,7 @@ describe.skipIf(lacks('openssl'))("a member with kubeadm's command line", { time
         `--initial-cluster=${initial.join(',')}`,
         ...(others.length === 0 ? [] : ['--initial-cluster-state=existing']),
         `--key-file=${shown.keyFile}`,
-        `--listen-client-urls=https://127.0.0.1:${client},https://127.0.0.2:${client}`,
+        `--listen-client-urls=https://127.0.0.1:${client},https://${SECOND_HOST}:${client}`,
         `--listen-metrics-urls=${urls.metricsUrl}`,
         `--listen-peer-urls=${urls.peerUrl}`,
         `--name=${name}`,
