@@ -141,8 +141,16 @@ describe('docs/install.md, in an empty home directory', { timeout: 2 * INSTALL_M
     },
   );
 
+  it('installs from a git URL with npm 12', async () => {
+    const npm12 = 'npm_config_prefix=~/npm12 npx --yes -p node@24 -p npm@12';
+    await shell(`mkdir -p ~/npm12/lib; cd; ${npm12} ${blocks.find((block) => block.includes('git+'))}`);
+    await addLearner(home('npm12/bin/understudy'), home('npm12/bin/understudyctl'));
+  });
+
   it('names the flag that a global installation from a git URL needs', async () => {
-    await expect(shell('npm install --global --prefix ~/other "git+$URL"')).rejects.toThrow('add --install-links');
+    await expect(shell('npm install --global --allow-git=root --prefix ~/other "git+$URL"')).rejects.toThrow(
+      'add --install-links',
+    );
   });
 
   it.for(['npm install', 'npx --yes pnpm@10 add', 'npx --yes yarn@1 add'])(
