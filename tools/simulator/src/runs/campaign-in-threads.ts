@@ -11,10 +11,11 @@ import type { Case } from './cases.js';
 import { type SeedLimits, SeedQueue } from './seed-queue.js';
 import type { AnyPlan } from './simulator.js';
 import { Tally } from './tally.js';
+import { watchForHang } from './watchdog.js';
 
 /** Many times the need of a run. */
 const MAX_HEAP_MB = 256;
-/** In real time: a seed takes a second on a slow machine. */
+/** In CPU time, of which a seed needs seconds. */
 const MAX_SEED_MS = 120_000;
 
 export interface ThreadedCampaignOptions<P extends AnyPlan = Plan> extends SeedLimits {
@@ -78,29 +79,25 @@ function inThread(
   });
   let seed: number | null = null;
   return new Promise<Campaign<AnyPlan>>((resolve, reject) => {
-    const hangs = (): void => {
-      if (seed === null) return;
-      const message = `seed ${seed} has not ended within ${MAX_SEED_MS / 1_000} s of real time`;
+    watchForHang(worker, MAX_SEED_MS, () => {
+      if (seed === null) return reject(new Error('a stored case hangs'));
+      const message = `seed ${seed} has not ended within ${MAX_SEED_MS / 1_000} s of CPU time`;
       const result = { ...NOTHING, seed, violation: { invariant: 'hangs', message } };
       resolve({ tally, failures: [{ plan: { setup: { seed }, faults: [] }, result }] });
-    };
-    let watchdog = setTimeout(hangs, MAX_SEED_MS);
+    });
     worker.on('message', (report: CampaignReport) => {
-      clearTimeout(watchdog);
       if (report.kind === 'over') {
         tally.merge(report.tally);
         resolve({ tally, failures: report.failures });
         return;
       }
-      watchdog = setTimeout(hangs, MAX_SEED_MS);
       if (report.kind === 'takes') seed = report.seed;
       else onRun(report.simulatedMs);
     });
     worker.on('error', (cause) => {
-      clearTimeout(watchdog);
       reject(new Error(`the thread that ran seed ${seed} ended: ${cause.message}`, { cause }));
     });
-    worker.on('exit', () => clearTimeout(watchdog));
+    worker.on('exit', (code) => reject(new Error(`the thread that ran seed ${seed} exited with code ${code}`)));
   }).finally(() => worker.terminate());
 }
 
