@@ -45,6 +45,9 @@ it('members that were restored from different files do not form a cluster, and s
   await restore('later', two[1], cluster.members);
   for (const { process } of two) process.start();
   await waitUntil('one says why', async () => two.some(({ process }) => /same snapshot file/.test(process.output)));
+  // The two would be a quorum, and have ten election timeouts to find that out.
+  await using client = new Client({ endpoints: two.map(({ clientUrl }) => clientUrl) }, { timeoutMs: 5_000 });
+  await expect(client.put('key', '')).rejects.toMatchObject({ name: 'ClientError' });
   await Promise.all(two.map(({ process }) => process.stop()));
 });
 
