@@ -43,7 +43,7 @@ export async function setUpPrograms(release: Release): Promise<ReleasedPrograms>
   const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests] };
   await writeFile(join(folder, 'tsconfig.json'), JSON.stringify(compiler));
   const resolve = { conditions: ['@understudy/source'] };
-  const test = { include: tests, tags: [{ name: 'campaign' }], testTimeout: 120_000, isolate: false };
+  const test = { include: tests, tags: [{ name: 'campaign' }, { name: 'slow' }], testTimeout: 120_000, isolate: false };
   const runner = { resolve, ssr: { resolve }, test };
   await writeFile(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(runner)};`);
   return { folder, examples, tests };

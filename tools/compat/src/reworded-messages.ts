@@ -33,6 +33,8 @@ const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, str
     ['an emptier zone or a lower ordinal', 'a lower ordinal'],
     [/in the place of another, since (\S+)/g, 'in place of $1, since $1'],
     [' all the same', ' anyway'],
+    ['but acknowledges no entries`', 'but acknowledges no entries in time`'],
+    ['/"ctl recover DATA-DIR" on', '/"ctl recover DATA-DIR --bump-revision \\d+" on'],
   ],
   'packages/mvcc': [['it goes on after its end', 'it has data after its end']],
   'packages/protocol': [[/is no (\d+-bit integer|whole number)/g, 'is not a $1']],

@@ -1,25 +1,43 @@
 /** Those tests of the last release that use only exports pass with today's packages. */
+import { copyFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { lacksReleases, RELEASES, type Release } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { runTests, setUpPrograms } from '../src/released-programs.js';
 
-/** What may differ, each with its reason. */
-const DIFFERENCES: readonly RegExp[] = [
-  // They read or start sources.
-  /^(packages\/client\/test\/types|apps\/server\/test\/young-generation)\.test/,
-  // It makes its damaged files with `writeSnapshot`, which refuses to finish them.
-  /mvcc\/test\/snapshot\.test\.ts: .*header does not match its records/,
-  // The vote moves to the same learner, by one joint change instead of a promotion and a removal.
-  /membership\/test\/vote-move\.test\.ts: goes to a learner with a lower ordinal$/,
-  // Its rules predate the balancing of zones outside Kubernetes, for which a standby is reserved.
-  /membership\/test\/random-life\.test\.ts: breaks no rule in 20,000 random steps/,
-  // It lists all services, of which there are more.
-  /^packages\/protocol\/test\/generated\.test.*(table|method|service)/,
-];
+/** The tests that fail, by file and exact title, with the reason. An entry whose test passes is an error too. */
+const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
+  // It reads sources.
+  'packages/client/test/types.test.ts': [
+    'every message that a call answers with can be named by a program that has only this package',
+  ],
+  // A machine with lower limits than the voters ranks last, and is unfit only if the state would nearly fill it.
+  'packages/membership/test/fitness.test.ts': [
+    'whose heap is too small for the quota',
+    'whose disk is too small for the quota',
+    'with a lower quota',
+    'with smaller requests',
+    'with rare heartbeats',
+    'is a problem with cause and remedy before any failure, for a few by name',
+    'a learner gets the vote only if it is fit, and else a standby comes',
+    'a voter whose own quota is nearly full gives its vote to a fit standby',
+    'waits at an unfit standby',
+  ],
+  // The removal of a dead learner does not count toward the rate limit.
+  'packages/membership/test/learner-removal.test.ts': [
+    'if the automation added it, and it never started',
+    'if the automation added it, and it is stuck',
+  ],
+};
+
+/** The released campaigns of the planner check today's rules, two of which differ in the removal of dead learners. */
+const PLANNER_RULES = 'packages/membership/test/model/rules.ts';
 
 it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 900_000 }, async () => {
   const programs = await setUpPrograms(RELEASES.at(-1) as Release);
+  await copyFile(new URL(`../../../${PLANNER_RULES}`, import.meta.url), join(programs.folder, PLANNER_RULES));
   const { passed, failures } = await runTests(programs, programs.tests);
-  expect(failures.filter((line) => !DIFFERENCES.some((known) => known.test(line)))).toEqual([]);
+  const expected = Object.entries(DIFFERENCES).flatMap(([file, titles]) => titles.map((title) => `${file}: ${title}`));
+  expect(failures.sort()).toEqual(expected.sort());
   expect(passed).toBeGreaterThan(1000);
 });
