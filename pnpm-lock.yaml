@@ -503,6 +503,9 @@ importers:
 
   packages/membership:
     devDependencies:
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../../tools/testbed
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -519,6 +522,9 @@ importers:
 
   packages/protocol:
     devDependencies:
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../../tools/testbed
       protobufjs:
         specifier: 'catalog:'
         version: 8.8.1
@@ -647,6 +653,9 @@ importers:
         specifier: workspace:*
         version: link:../store
     devDependencies:
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../../tools/testbed
       level:
         specifier: 'catalog:'
         version: 10.0.0
@@ -782,6 +791,9 @@ importers:
       '@understudy/rpc-server':
         specifier: workspace:*
         version: link:../../packages/rpc-server
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../testbed
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

@@ -1,8 +1,9 @@
+import { sized } from '@understudy/testbed';
 import { expect, test } from 'vitest';
 import { flipBits } from './closed-log.js';
 import { ENGINES } from './wal-directory.js';
 
-const PROBES = 400;
+const PROBES = sized({ smallest: 40, full: 400 });
 
 test.each(ENGINES)(
   'many flipped bits in every file of %s are noticed, or change nothing',

@@ -71,8 +71,13 @@ function makePatient(folder: string): void {
   }
 }
 
-/** `notRun` has patterns as for Go's `-skip`. What fails is run once more, alone. */
-export async function runEtcdTests(folder: string, kind: ServerKind, notRun: readonly string[]): Promise<TestResults> {
+/** Runs every `stride`-th test. `notRun` has patterns as for Go's `-skip`. What fails is run once more, alone. */
+export async function runEtcdTests(
+  folder: string,
+  kind: ServerKind,
+  notRun: readonly string[],
+  stride: number,
+): Promise<TestResults> {
   const programs = await programsOf(kind);
   try {
     const tests: string[] = [];
@@ -81,7 +86,8 @@ export async function runEtcdTests(folder: string, kind: ServerKind, notRun: rea
       tests.push(...listed.split('\n').flatMap((name) => (name.startsWith('Test') ? `${suite}.${name}` : [])));
     }
     const flags = [`-bin-dir=${programs}`, `-test.skip=${notRun.join('|')}`];
-    const first = await runEach(folder, tests, flags, availableParallelism());
+    const sample = tests.filter((_, index) => index % stride === 0);
+    const first = await runEach(folder, sample, flags, availableParallelism());
     const second = await runEach(folder, [...first.failed.keys()], flags, 1);
     return { passed: new Set([...first.passed, ...second.passed]), failed: second.failed };
   } finally {

@@ -48,10 +48,11 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/raft-core': { pure: true },
   'packages/membership': {
     pure: true,
+    testImports: ['testbed'],
     folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis'],
   },
   'packages/store': {},
-  'packages/protocol': {},
+  'packages/protocol': { testImports: ['testbed'] },
   'packages/text-files': { testImports: ['testbed'] },
   'packages/raft-node': {
     imports: ['raft-core'],
@@ -71,6 +72,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
   'packages/wal-level': {
     imports: ['raft-core', 'raft-node', 'store'],
+    testImports: ['testbed'],
     folders: ['records', 'contracts', 'checks', 'memory', 'log', 'segments', 'directory', 'database', 'testing'],
   },
   'packages/transport-ws': { imports: ['raft-core', 'raft-node'], testImports: ['testbed'] },

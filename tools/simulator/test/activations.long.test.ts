@@ -1,14 +1,15 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
+import { sized } from '@understudy/testbed';
 import { expect, onTestFinished, test } from 'vitest';
 import { bundle, SOUND } from '../src/mutants/build.js';
 import { clustersFor } from './activations.js';
 
 const PROGRAM = fileURLToPath(new URL('./activations-thread.ts', import.meta.url));
-const TRIALS_A_THREAD = 500;
+const TRIALS_A_THREAD = sized({ smallest: 12, full: 500 });
 
-test('fifty standbys for one slot, a thousand times: exactly one is activated each time', {
+test('fifty standbys for one slot: exactly one is activated each time', {
   timeout: 1_800_000,
 }, async () => {
   const { dispose, path } = await bundle(SOUND, PROGRAM);

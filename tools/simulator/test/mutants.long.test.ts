@@ -1,4 +1,5 @@
 /** Every planted bug is found by the seeds and invariants of an ordinary run: on whole servers, and most in clusters too. */
+import { sized } from '@understudy/testbed';
 import { beforeAll, expect, test } from 'vitest';
 import { huntEach, type Kill, rowOf } from '../src/mutants/hunt.js';
 import { lastSeed } from '../src/mutants/last-seeds.js';
@@ -9,7 +10,8 @@ const MAX_SEEDS = 2_000;
 const THREADS = 2;
 const TIMEOUT = 1_800_000;
 
-const mutants = [...MUTANTS.filter(({ runs = 'clusters' }) => runs === 'clusters'), ...MUTANTS.map(inLives)];
+const inClusters = MUTANTS.filter(({ runs = 'clusters' }) => runs === 'clusters');
+const mutants = sized({ smallest: MUTANTS, full: [...inClusters, ...MUTANTS.map(inLives)] });
 const rows = mutants.map(({ name, runs = 'clusters' }, at) => [name, runs, at] as const);
 let hunts: Promise<Kill>[];
 

@@ -1,3 +1,4 @@
+import { sized } from '@understudy/testbed';
 import { expect, test } from 'vitest';
 import { BOOTSTRAPS, FAULTS, OPERATIONS } from '../src/operations/plan.js';
 import { campaignRuns } from './campaign-runs.js';
@@ -9,11 +10,14 @@ const COVERED = [
   'copies made independent',
 ];
 
-test('no guard does harm in a thousand ordinary operations', { timeout: 3_600_000 }, async () => {
-  const limits = { maxSeeds: 250, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 2 };
+const SEEDS = sized({ smallest: 25, full: 250 });
+const MIN_OF_EACH_KIND = sized({ smallest: 1, full: 100 });
+
+test('no guard does harm in ordinary operations', { timeout: 3_600_000 }, async () => {
+  const limits = { maxSeeds: SEEDS, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 2 };
   const { violations, tally } = await campaignRuns('operations', limits);
   expect(violations).toEqual([]);
-  expect(tally.counted.get('operations')).toBeGreaterThanOrEqual(1_000);
-  expect(COVERED.filter((what) => (tally.counted.get(what) ?? 0) < 5)).toEqual([]);
-  expect(FAULTS.filter((fault) => (tally.faults.get(fault) ?? 0) < 100)).toEqual([]);
+  expect(tally.counted.get('operations')).toBeGreaterThanOrEqual(sized({ smallest: 50, full: 1_000 }));
+  expect(COVERED.filter((what) => (tally.counted.get(what) ?? 0) < sized({ smallest: 0, full: 5 }))).toEqual([]);
+  expect(FAULTS.filter((fault) => (tally.faults.get(fault) ?? 0) < MIN_OF_EACH_KIND)).toEqual([]);
 });

@@ -1,12 +1,13 @@
-/** Twenty simulated hours of seeds that CI does not run. */
+/** Seeds that CI does not run. */
+import { sized } from '@understudy/testbed';
 import { expect, test } from 'vitest';
 import { bundleWorker, SOUND } from '../src/mutants/build.js';
 import { campaignInThreads } from '../src/runs/campaign-in-threads.js';
 
 const FROM = 10_000;
-const SIMULATED_MS = 20 * 3_600_000;
+const SIMULATED_MS = sized({ smallest: 1, full: 20 }) * 3_600_000;
 
-test('twenty simulated hours keep every invariant', { timeout: 1_800_000 }, async () => {
+test('hours of cluster runs keep every invariant', { timeout: 1_800_000 }, async () => {
   const { dispose, path } = await bundleWorker(SOUND);
   try {
     const limits = { from: FROM, maxSeeds: Number.POSITIVE_INFINITY, maxSimulatedMs: SIMULATED_MS };

@@ -7,9 +7,9 @@ export { freePorts } from './free-ports.js';
 export { lacks, type Program, reportLack } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
 export { lacksReleases, RELEASES, type Release, releasedServer, releaseOf, unpackRelease } from './releases.js';
-export { repeats } from './repeats.js';
 export { MAX_SEED, seededRandom, testSeed } from './seed.js';
 export { type Exit, ServerProcess } from './server-process.js';
+export { type Size, sized } from './size.js';
 export { slowness, timed } from './slowness.js';
 export {
   type MemberStatus,

@@ -22,14 +22,13 @@ const PACKAGES = {
   promtool: 'prometheus',
   protoc: 'protobuf-compiler',
   python3: 'python3-venv',
-  rclone: 'rclone',
   'redis-server': 'redis-server',
   'systemd-analyze': 'systemd',
   'systemd-notify': 'systemd',
   unshare: 'util-linux',
 } as const;
 
-/** Those that Debian lacks, each with the package of conda-forge. */
+/** Those that Debian lacks or has too old, each with the package of conda-forge. */
 const CONDA_PACKAGES = {
   coredns: 'coredns',
   helm: 'kubernetes-helm',
@@ -37,6 +36,7 @@ const CONDA_PACKAGES = {
   'kube-controller-manager': 'kubernetes-server',
   'kube-proxy': 'kubernetes-server',
   kubectl: 'kubernetes-client',
+  rclone: 'rclone',
 } as const;
 
 export type Program = keyof typeof PACKAGES | keyof typeof CONDA_PACKAGES;

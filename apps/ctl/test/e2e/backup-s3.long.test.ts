@@ -1,5 +1,5 @@
 // Backups to a real S3 server, rclone's, at the default interval: under kills and compactions, after the loss of all
-// machines, and what they cost a put. BACKUP_SECONDS is the length of the load (default 240); TEST_SEED replays its choices.
+// machines, and what they cost a put. BACKUP_SECONDS is the length of the load; TEST_SEED replays its choices.
 import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,17 +7,17 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { Client } from '@understudy/client';
 import { BackupService } from '@understudy/protocol';
-import { freePorts, lacks, ServerProcess, TestCluster, testSeed, waitUntil } from '@understudy/testbed';
+import { freePorts, lacks, ServerProcess, sized, TestCluster, testSeed, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { capture } from '../capture.js';
 import { connect, keysAt, statusWhen, withRestored } from './backups.js';
 import { runCtl } from './processes.js';
 
-const LOAD_MS = 1000 * Number(process.env['BACKUP_SECONDS'] ?? 240);
+const LOAD_MS = 1000 * Number(process.env['BACKUP_SECONDS'] ?? sized({ smallest: 60, full: 240 }));
 const SEED = testSeed();
 /** Ten, unless the run is too short for each successor to make a backup. */
 const KILLS = Math.min(10, Math.floor(LOAD_MS / 20_000));
-const SAMPLES = 20;
+const SAMPLES = sized({ smallest: 5, full: 20 });
 const KEYS = 2000;
 const WRITE_EVERY_MS = 25;
 const INTERVAL_MS = 10_000;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { TestCluster } from '@understudy/testbed';
+import { reportLack, TestCluster } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { capture } from '../capture.js';
 
@@ -18,7 +18,7 @@ const shim = join(scratch, 'dying-process.so');
 const obstacle = await promisify(execFile)('cc', ['-shared', '-fPIC', '-o', shim, SOURCE, '-ldl'])
   .then(() => (process.platform === 'linux' ? null : 'this is no Linux'))
   .catch((error: Error) => error.message.split('\n')[0] as string);
-if (obstacle !== null) console.warn(`\n!!! KILLED COMMANDS ARE NOT TESTED: ${obstacle}\n`);
+if (obstacle !== null) reportLack(`killed commands, which need a C compiler: ${obstacle}`);
 
 const snapshot = join(scratch, 'snapshot');
 /** Of one of three members. */

@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MaintenanceService, PutRequest } from '@understudy/protocol';
-import { lacks } from '@understudy/testbed';
+import { lacks, sized } from '@understudy/testbed';
 import { describe, expect, test } from 'vitest';
 import { ALL, bytes, CTL, put, range, type Side, says, sideOfTest, startMigrate, txn } from './live-move.js';
 import { runProgram } from './processes.js';
@@ -68,8 +68,8 @@ async function measured(...words: string[]): Promise<string> {
 }
 
 describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS }, () => {
-  test('with a million keys is moved under 1,000 writes a second', async () => {
-    const keys = 1_000_000;
+  test('is moved under 1,000 writes a second', async () => {
+    const keys = sized({ smallest: 100_000, full: 1_000_000 });
     const [etcd, ours] = [
       await sideOfTest('etcd', { flags: [] }),
       await sideOfTest('understudy', { voters: 3, flags: [] }),
@@ -91,7 +91,7 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS
     console.log(`${keys} keys, ${rate} writes a second: in step after ${inStep}, writes paused for ${pause}`);
   });
 
-  test('goes in and out again as a file of 1 GB, in little memory', async ({ skip }) => {
+  test('goes in and out again as a file, in little memory', async ({ skip }) => {
     if (process.platform !== 'linux') skip('memory is read from /proc');
     const [etcd, ours] = [await sideOfTest('etcd', { flags: [] }), await sideOfTest('understudy', { flags: [] })];
     const path = (name: string): string => join(etcd.cluster.directory, name);
@@ -100,12 +100,13 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS
       ...[`--initial-cluster=${name}=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
     ];
     const hashOf = async (side: Side) => (await side.call(hashKV)).hash;
-    await fill(await etcd.start(), 250_000, 3900);
+    const keys = sized({ smallest: 25_000, full: 250_000 });
+    await fill(await etcd.start(), keys, 3900);
     const hash = await hashOf(etcd);
     await runProgram('etcdctl', [...etcd.flags('target'), 'snapshot', 'save', path('etcd.db')], {}, '', LONG_MS);
     await etcd.kill();
     const { size } = await stat(path('etcd.db'));
-    expect(size).toBeGreaterThan(1e9);
+    expect(size).toBeGreaterThan(4000 * keys);
 
     const restore = await measured('snapshot', 'restore', path('etcd.db'), ...place(ours));
     await measured('snapshot', 'save', path('ours.snap'), ...(await ours.start()).flags('target'));

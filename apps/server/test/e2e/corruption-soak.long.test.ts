@@ -10,12 +10,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { Client } from '@understudy/client';
-import { expectSafe, seededRandom, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectSafe, seededRandom, sized, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { corruptFile } from '../corruption/corrupt-file.js';
 import { VALUE_BYTES, Workload } from '../corruption/workload.js';
 
-const SECONDS = Number(process.env['SOAK_SECONDS'] ?? 180);
+const SECONDS = Number(process.env['SOAK_SECONDS'] ?? sized({ smallest: 80, full: 180 }));
 const MIB = Number(process.env['SOAK_MIB'] ?? 100);
 const CORRUPTIONS = Math.min(100, Math.ceil(SECONDS / 4));
 const CTL = fileURLToPath(new URL('../../../ctl/bin/understudyctl.js', import.meta.url));

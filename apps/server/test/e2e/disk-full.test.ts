@@ -4,7 +4,7 @@ import { mkdtemp, open, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { TestCluster, waitUntil } from '@understudy/testbed';
+import { reportLack, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { base64, jsonCall } from '../json-call.js';
 
@@ -30,8 +30,7 @@ async function whyNoTmpfs(): Promise<string | null> {
 }
 
 const obstacle = await whyNoTmpfs();
-if (obstacle !== null)
-  console.warn(`\n!!! A FULL DISK IS NOT TESTED: this machine cannot mount a tmpfs: ${obstacle}\n`);
+if (obstacle !== null) reportLack(`full disks, which need to mount a tmpfs: ${obstacle}`);
 
 let cluster: TestCluster | null = null;
 afterEach(async () => {
@@ -54,7 +53,7 @@ async function fill(path: string): Promise<void> {
   }
 }
 
-describe.skipIf(obstacle !== null)(`a full disk${obstacle === null ? '' : ` (NOT TESTED: ${obstacle})`}`, () => {
+describe.skipIf(obstacle !== null)('a full disk', () => {
   it('ends the server, which starts again from its ballast and takes writes once there is room', async () => {
     cluster = await TestCluster.prepare({ voters: 1, flags: [`--ballast-bytes=${BALLAST_BYTES}`] });
     await mountSmall(cluster.directory);

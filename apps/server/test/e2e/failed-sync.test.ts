@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Client } from '@understudy/client';
-import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { reportLack, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { base64, jsonCall } from '../json-call.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
@@ -19,7 +19,7 @@ const fault = join(scratch, 'fault');
 const obstacle = await promisify(execFile)('cc', ['-shared', '-fPIC', '-o', shim, SOURCE, '-ldl'])
   .then(() => (process.platform === 'linux' ? null : 'this is no Linux'))
   .catch((error: Error) => error.message.split('\n')[0] as string);
-if (obstacle !== null) console.warn(`\n!!! A FAILED SYNC IS NOT TESTED: cannot make a disk fail here: ${obstacle}\n`);
+if (obstacle !== null) reportLack(`failed syncs, which need a C compiler: ${obstacle}`);
 
 let cluster: TestCluster | null = null;
 afterEach(async () => {
@@ -35,7 +35,7 @@ function startOnBadDisk({ process }: TestMember): void {
 
 const STOPS = /the server stops: the outcome of its work is unknown/;
 
-describe.skipIf(obstacle !== null)(`a failed sync${obstacle === null ? '' : ` (NOT TESTED: ${obstacle})`}`, () => {
+describe.skipIf(obstacle !== null)('a failed sync', () => {
   it('stops the only voter, which acknowledges nothing from then on and has all that it acknowledged before', async () => {
     cluster = await TestCluster.prepare({ voters: 1 });
     const member = cluster.members[0] as TestMember;

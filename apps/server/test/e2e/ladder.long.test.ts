@@ -1,7 +1,7 @@
 /** Many failovers to a warm learner. */
 import { Client } from '@understudy/client';
 import { AddedRole, LadderService } from '@understudy/protocol';
-import { repeats, slowness, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { sized, slowness, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { namesIn, warmedUp } from './ladder-status.js';
 
@@ -19,7 +19,7 @@ describe('a warm learner', { timeout: 600_000 }, () => {
   const took: number[] = [];
 
   // Six failovers a cluster: a machine that falls three times within a minute would count as flapping.
-  const clusters = Array.from({ length: repeats(5) }, (_, index) => index + 1);
+  const clusters = Array.from({ length: sized({ smallest: 1, full: 5 }) }, (_, index) => index + 1);
   it.each(clusters)('takes the place of a killed voter within 2.5 s, six times, in cluster %i', async () => {
     cluster = await TestCluster.start({ flags: ['--policy', 'failoverAfter=1s stabilizationTime=500ms'] });
     client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });

@@ -1,9 +1,8 @@
-// Power cuts under load, 100 in the long tier: real servers on a loop-mounted disk, stopped, their disk copied, and started
-// from the copy.
+// Power cuts under load: real servers on a loop-mounted disk, stopped, their disk copied, and started from the copy.
 // How truthful such a cut is stands in image-disk.ts.
 import { tmpdir } from 'node:os';
 import { Client } from '@understudy/client';
-import { repeats, TestCluster } from '@understudy/testbed';
+import { reportLack, sized, TestCluster } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ImageDisk, whyNoImages } from './image-disk.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
@@ -14,8 +13,7 @@ const WRITES_BETWEEN_CUTS = 40;
 const READY_MS = 60_000;
 
 const obstacle = await whyNoImages(tmpdir());
-if (obstacle !== null)
-  console.warn(`\n!!! POWER CUTS ARE NOT TESTED: this machine cannot mount an image: ${obstacle}\n`);
+if (obstacle !== null) reportLack(`power cuts, which need to mount an image: ${obstacle}`);
 
 let cluster: TestCluster | null = null;
 let disk: ImageDisk | null = null;
@@ -40,10 +38,10 @@ async function cutPower(): Promise<void> {
   await ready();
 }
 
-describe.skipIf(obstacle !== null)(`power cuts${obstacle === null ? '' : ` (NOT TESTED: ${obstacle})`}`, () => {
+describe.skipIf(obstacle !== null)('power cuts', () => {
   it.each([
-    [1, repeats(60)],
-    [3, repeats(40)],
+    [1, sized({ smallest: 20, full: 60 })],
+    [3, sized({ smallest: 14, full: 40 })],
   ])(
     'of %i members at once, %i times: no acknowledged write is lost, and nothing is taken for damage',
     async (voters, cuts) => {

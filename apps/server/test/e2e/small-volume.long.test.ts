@@ -5,7 +5,7 @@ import { mkdtempSync, rmdirSync } from 'node:fs';
 import { statfs, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TestCluster } from '@understudy/testbed';
+import { reportLack, TestCluster } from '@understudy/testbed';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { base64, jsonCall } from '../json-call.js';
 
@@ -18,6 +18,7 @@ function canMount(): boolean {
   const directory = mkdtempSync(join(tmpdir(), 'small-'));
   const mounted = mount(directory, 1);
   if (mounted) execFileSync('umount', [directory]);
+  else reportLack('small volumes, which need to mount a tmpfs');
   rmdirSync(directory);
   return mounted;
 }

@@ -4,11 +4,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expectSafe, freePorts, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectSafe, freePorts, sized, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { RunningProgram } from './running-program.js';
 
-const SECONDS = Number(process.env['SOAK_SECONDS'] ?? 180);
+const SECONDS = Number(process.env['SOAK_SECONDS'] ?? sized({ smallest: 90, full: 180 }));
 /** Caches are full then, and code is compiled. */
 const WARM_SECONDS = Math.min(120, SECONDS / 3);
 const FREEZES_MS = [5000, 2000, 8000, 500];

@@ -1,15 +1,15 @@
-// The installed job queue under a writer, in rounds of faults. UNDERSTUDY_DRILL_MINUTES sets the time; the default is ten.
+// The installed job queue under a writer, in rounds of faults. UNDERSTUDY_DRILL_MINUTES sets the time; one round always runs.
 import { randomUUID } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { seededRandom, waitUntil } from '@understudy/testbed';
+import { seededRandom, sized, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import type { MachineInfo, ReplicaStatus } from '../../src/index.js';
 import { call, type Job } from './job-queue.js';
 import { installQueue, QueueFleet, type QueueMachine, type Roles } from './queue-fleet.js';
 
-const DURATION_MS = Number(process.env['UNDERSTUDY_DRILL_MINUTES'] ?? 10) * 60_000;
+const DURATION_MS = Number(process.env['UNDERSTUDY_DRILL_MINUTES'] ?? sized({ smallest: 0, full: 10 })) * 60_000;
 /** For the install, and for the round that is under way when the time is over. */
 const EXTRA_MS = 15 * 60_000;
 const WRITE_PAUSE_MS = 50;

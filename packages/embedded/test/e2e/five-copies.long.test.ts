@@ -5,7 +5,7 @@ import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { lacksReleases, reportLack, seededRandom, waitUntil } from '@understudy/testbed';
+import { lacksReleases, reportLack, seededRandom, sized, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { obstacle } from '../../../../apps/ctl/test/e2e/machines.js';
 import { type Copy, Fleet, RECOVERY_MS } from './fleet.js';
@@ -14,7 +14,7 @@ import { journalTime } from './journal.js';
 import { releasedPackage } from './released-package.js';
 
 const random = seededRandom();
-const RUN_MS = Number(process.env['SOAK_SECONDS'] ?? 180) * 1000;
+const RUN_MS = Number(process.env['SOAK_SECONDS'] ?? sized({ smallest: 60, full: 180 })) * 1000;
 /** The first with generations. */
 const RELEASE = { version: 5, commit: 'c6022d32' };
 const LONGER_THAN_GONE_MS = 50_000;

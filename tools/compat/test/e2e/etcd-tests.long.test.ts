@@ -1,5 +1,5 @@
 // etcd's own end-to-end tests pass on this server, except those with a known cause.
-import { lacks, TARGET } from '@understudy/testbed';
+import { lacks, sized, TARGET } from '@understudy/testbed';
 import { expect, test } from 'vitest';
 import { fetchEtcdTests, runEtcdTests } from '../../src/etcd-tests.js';
 import { countsOf } from '../../src/test-results.js';
@@ -15,7 +15,7 @@ test.skipIf(lacks('go', 'unshare'))(
       return null;
     });
     if (folder === null) return skip();
-    const results = await runEtcdTests(folder, TARGET, NOT_APPLICABLE);
+    const results = await runEtcdTests(folder, TARGET, NOT_APPLICABLE, sized({ smallest: 10, full: 1 }));
     Object.assign(task.meta, countsOf(results));
     for (const [name, said] of results.failed) console.error(`${name}:\n${said}`);
     expect([...results.failed.keys()]).toEqual([]);

@@ -1,14 +1,14 @@
-/** Twenty thousand random calls to etcd and to this server, a thousand a seed: most to etcd 3.7, the others to the one in PATH. */
+/** Random calls to etcd and to this server, a thousand a seed: most to etcd 3.7, the others to the one in PATH. */
 import { delimiter } from 'node:path';
-import { etcdTools, lacks } from '@understudy/testbed';
+import { etcdTools, lacks, sized } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, test, vi } from 'vitest';
 import { expectEqual } from '../fuzzing.js';
 
-const SEEDS = Array.from({ length: 20 }, (_, index) => 101 + index);
-const TO_ETCD_3_7 = 15;
+const SEEDS = Array.from({ length: sized({ smallest: 3, full: 20 }) }, (_, index) => 101 + index);
+const TO_ETCD_3_7 = sized({ smallest: 2, full: 15 });
 const BUILD_TIMEOUT_MS = 900_000;
 
-describe.skipIf(lacks('go'))('15,000 random calls have the same answers from etcd 3.7 and from this server', () => {
+describe.skipIf(lacks('go'))('random calls have the same answers from etcd 3.7 and from this server', () => {
   beforeAll(async () => {
     vi.stubEnv('PATH', `${await etcdTools()}${delimiter}${process.env['PATH']}`);
   }, BUILD_TIMEOUT_MS);
@@ -22,7 +22,7 @@ describe.skipIf(lacks('go'))('15,000 random calls have the same answers from etc
 });
 
 describe.skipIf(lacks('etcd'))(
-  '5,000 random calls have the same answers from the installed etcd and from this server',
+  'random calls have the same answers from the installed etcd and from this server',
   () => {
     test.each(SEEDS.slice(TO_ETCD_3_7))('seed %i', { timeout: 180_000 }, (seed) => expectEqual(seed, 1000));
   },
