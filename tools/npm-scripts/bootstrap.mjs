@@ -24,6 +24,7 @@ const COMMANDS = {
   example: { build: 'bundle', module: 'examples/web-app/three-copies.js' },
   'example:job-queue': { build: 'bundle', module: 'examples/job-queue/four-machines.js' },
   test: { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['quick'] },
+  'test:long': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['long'] },
   'test:full': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['full'] },
   'test:ci': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['ci'] },
   'test:watch': {

@@ -1,7 +1,6 @@
-// The named parts of the long tier. Each is meant to take at most 45 minutes on two cores; split one that takes longer.
+// The named parts of the long tier. Split one that takes more than 45 minutes on two cores at its full size.
 import { existsSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { SLOW_FILES } from './slow-files.js';
 
 interface Part {
   readonly about: string;
@@ -17,8 +16,8 @@ const PARTS = {
   embedded: { about: 'copies of an app under faults, and beside Redis', paths: /^packages\/embedded\// },
   install: { about: 'installs from a git URL, with each package manager', paths: /\/e2e\/install\./ },
   packages: {
-    about: 'unused code, the packages as published, their long tests, programs of earlier releases',
-    paths: /^packages\/|^tools\/npm-scripts\/|\/released-programs\./,
+    about: 'the libraries under fuzzing and faults, the job queue, the tests of the last release',
+    paths: /^packages\/|\/released-programs\./,
   },
   server: { about: 'scaled replicas, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },
   lives: { about: 'simulated runs of whole fleets', paths: /^tools\/simulator\/test\/lives\./ },
@@ -30,14 +29,14 @@ const PARTS = {
   scenarios: { about: 'simulated fleets with standbys, replacements and scaling', paths: /^tools\/simulator\// },
   ladder: {
     about: 'real processes that are activated, promoted and replaced',
-    paths: /\/e2e\/(ladder|learner|standby|replace-all|lost-zone|reader|many-machines|operator-races|\w+-voter)/,
+    paths: /\/e2e\/(ladder|standby|replace-all|lost-zone|many-machines|operator-races|\w+-voter)/,
   },
   faults: {
     about: 'real processes under kills, power cuts, damage and full disks',
-    paths: /\/e2e\/(.*damage|corruption|copied-|power-cut|.*-kills|killed-|failed-|member-faults|hostile-|small-)/,
+    paths: /\/e2e\/(damage|corruption|power-cut|.*-kills|killed-|member-faults|hostile-|small-)/,
   },
   backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
-  migrations: { about: 'moves from a running etcd', paths: /\/e2e\/migrate/ },
+  migrations: { about: 'migrations from a running etcd', paths: /\/e2e\/migrate/ },
   console: { about: 'the web page in Chromium', paths: /^apps\/console\// },
   conformance: {
     about: 'comparisons with etcd 3.7',
@@ -48,8 +47,8 @@ const PARTS = {
     paths: /^tools\/compat\/.*\/(kubernetes|apiserver)\./,
   },
   chart: { about: "the Helm chart under Kubernetes' own controllers", paths: /^tools\/compat\/.*\/chart\./ },
-  'chart-a': { about: 'the chart in 25 random sequences of faults', paths: /\/chart-random-a\./ },
-  'chart-b': { about: 'the chart in 25 more', paths: /\/chart-random-b\./ },
+  'chart-a': { about: 'the chart in random sequences of faults', paths: /\/chart-random-a\./ },
+  'chart-b': { about: 'the chart in more of them', paths: /\/chart-random-b\./ },
   'chart-memory': { about: "the memory of the chart's pods with a full store", paths: /\/chart-memory\./ },
   deploy: {
     about: 'the image, and Prometheus with the alert rules',
@@ -80,7 +79,7 @@ export function partOf(path: string): PartName | undefined {
 
 /** The files of the long tier, relative to the repository's `root`. */
 export function longFiles(root: string): string[] {
-  return testFiles(root).filter((path) => path.endsWith('.long.test.ts') || SLOW_FILES.includes(path));
+  return testFiles(root).filter((path) => path.endsWith('.long.test.ts'));
 }
 
 function testFiles(root: string): string[] {

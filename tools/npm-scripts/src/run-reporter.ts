@@ -1,7 +1,7 @@
 // A vitest reporter that writes a `RunReport` to the file named by TEST_REPORT_FILE. Vitest's JSON reporter is not enough
 // to decide on a retry: it reduces errors to text, and omits unhandled errors and those of a suite's hooks.
 import { writeFileSync } from 'node:fs';
-import type { Reporter, TestModule, TestRunEndReason, Vitest } from 'vitest/node';
+import type { Reporter, TestCase, TestModule, TestRunEndReason, Vitest } from 'vitest/node';
 import type { Counts } from './tier-summary.js';
 
 const MAX_CAUSES = 10;
@@ -16,6 +16,8 @@ export interface ReportedError {
 export interface FileReport extends Counts {
   readonly path: string;
   readonly project: string;
+  /** For each skipped test: its file, suites and title, and its note in brackets if it has one. */
+  readonly skips: readonly string[];
   /** Failed tests, suites with a failed hook, and the file itself if it did not load. Each counts in `failed`. */
   readonly failures: readonly { readonly name: string; readonly errors: readonly ReportedError[] }[];
 }
@@ -51,17 +53,24 @@ export default class RunReporter implements Reporter {
       errors: (task.type === 'test' ? (task.result().errors ?? []) : task.errors()).map((error) => reportError(error)),
     }));
     const notRun = [...children.allTests('skipped'), ...children.allTests('pending')];
-    const deferred = notRun.filter(({ tags }) => this.#defersSlowTests && tags.includes('slow')).length;
+    const skips = notRun.filter(({ tags }) => !(this.#defersSlowTests && tags.includes('slow'))).map(describeSkip);
     return {
       path: module.moduleId,
       project: module.project.name,
       passed: [...children.allTests('passed')].length,
       failed: failures.length,
-      skipped: notRun.length - deferred,
-      deferred,
+      skipped: skips.length,
+      deferred: notRun.length - skips.length,
+      skips,
       failures,
     };
   }
+}
+
+function describeSkip(test: TestCase): string {
+  const result = test.result();
+  const note = result.state === 'skipped' && result.note !== undefined ? ` [${result.note}]` : '';
+  return `${test.module.relativeModuleId} > ${test.fullName}${note}`;
 }
 
 function reportError(error: unknown, depth = 0): ReportedError {

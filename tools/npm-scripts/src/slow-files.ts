@@ -1,6 +1,5 @@
-// The files of tests that `npm test` leaves out for their duration alone. They belong to the long tier, and unlike most
-// `*.long.test.ts` they run in CI, and under a plain `vitest`. Vitest must load a file to read its tags, so whole files
-// are listed here; single tests get the tag `slow`.
+// The test files that `npm test` leaves out for their duration alone. They run in CI, and under a plain `vitest`.
+// Vitest must load a file to read its tags, so whole files are listed here; single tests get the tag `slow`.
 
 export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/backup.test.ts',

@@ -1,16 +1,19 @@
-// The steps of each tier: `npm test`, `npm run test:full` and `.ci/run`.
+// The steps of each tier: `npm test`, `.ci/run`, and the long tier in its two sizes.
 import { join } from 'node:path';
-import { describeParts, isPartName, longFiles, PART_NAMES, type PartName, partOf } from './long-parts.js';
+import type { Size } from '@understudy/testbed';
+import { type PartName, partOf } from './long-parts.js';
 import { ROOT } from './root.mjs';
 import type { Step } from './tier-step.js';
-
-export type Plan =
-  | { readonly ok: true; readonly steps: readonly Step[] }
-  | { readonly ok: false; readonly text: string };
 
 /** Some long end-to-end tests check durations, and a campaign of the simulator has a thread for each of two cores. */
 const ONE_BY_ONE = '--no-file-parallelism';
 const NEEDS_THE_MACHINE = /\/e2e\/|^tools\/simulator\//;
+/** The exceptions, which run two at a time: they have one thread, or they check no duration and build nothing. */
+const SHARES_THE_MACHINE = [
+  /^tools\/simulator\/test\/(coverage|ladder|scaled-lives|shrink|standbys)\./,
+  /^apps\/server\/test\/e2e\/(bootstrap|join-by-name|lost-zone|pod-operations|pods|replace-all|\w+-races)\./,
+  /^apps\/console\/test\/e2e\/(cluster|confirmations|keys|operations|reach)\./,
+];
 
 const CHECKS: readonly Step[] = [
   { name: 'format and lint', bin: 'biome', args: ['check', '.'] },
@@ -37,43 +40,39 @@ const UNIT_AND_E2E = [
 ];
 const QUICK = [
   ...CHECKS,
-  vitest('unit tests', 'quick', UNIT, NOT_SLOW, '--maxWorkers=4'),
-  vitest('end-to-end tests', 'quick', E2E, NOT_SLOW, '--maxWorkers=5'),
+  { ...vitest('unit tests', 'quick', UNIT, NOT_SLOW, '--maxWorkers=4'), quiet: true },
+  { ...vitest('end-to-end tests', 'quick', E2E, NOT_SLOW, '--maxWorkers=5'), quiet: true },
 ];
-const CI = [
+export const CI_STEPS: readonly Step[] = [
   ...CHECKS,
   ...UNIT_AND_E2E,
   ...PACKAGES,
-  vitest('some long tests', 'ci-long', UNIT),
-  vitest('some long end-to-end tests', 'ci-long', E2E, ONE_BY_ONE),
+  atSize('smallest', vitest('some long tests', 'ci-long', UNIT)),
+  atSize('smallest', vitest('some long end-to-end tests', 'ci-long', E2E, ONE_BY_ONE)),
 ];
 
-/** `args` of `quick` go to vitest, and select among the slow files too. Those of `full` are the names of parts. */
-export function planTier(tier: string, args: readonly string[]): Plan {
-  if (tier === 'full') return planParts(args.length === 0 ? PART_NAMES : args);
-  if (tier === 'ci') return { ok: true, steps: CI };
-  if (tier !== 'quick') return { ok: false, text: `unknown tier '${tier}'; one of: quick, full, ci` };
-  return { ok: true, steps: args.length === 0 ? QUICK : UNIT_AND_E2E.map((step) => selecting(step, args)) };
+/** `args` go to vitest, and select among the slow files too. */
+export function quickSteps(args: readonly string[]): readonly Step[] {
+  return args.length === 0 ? QUICK : UNIT_AND_E2E.map((step) => selecting(step, args));
 }
 
-function planParts(names: readonly string[]): Plan {
-  if (!names.every(isPartName)) {
-    const unknown = names.find((name) => !isPartName(name));
-    return { ok: false, text: `the long tier has no part '${unknown}'; its parts are:\n${describeParts()}` };
-  }
-  const paths = longFiles(ROOT);
-  return { ok: true, steps: names.flatMap((part) => stepsOfPart(part, paths)) };
-}
-
-function stepsOfPart(part: PartName, paths: readonly string[]): Step[] {
+/** `paths` are the files of all parts. */
+export function stepsOfPart(part: PartName, size: Size, paths: readonly string[]): Step[] {
   const files = paths.filter((path) => partOf(path) === part);
-  const alone = files.filter((path) => NEEDS_THE_MACHINE.test(path));
-  const together = files.filter((path) => !alone.includes(path));
   return [
-    ...(part === 'packages' ? PACKAGES : []),
-    ...(together.length > 0 ? [{ ...vitest(part, 'all'), files: together }] : []),
-    ...(alone.length > 0 ? [{ ...vitest(`${part} one by one`, 'all', ONE_BY_ONE), files: alone }] : []),
-  ];
+    { ...vitest(part, 'full'), files: files.filter((path) => !runsAlone(path)) },
+    { ...vitest(`${part} one by one`, 'full', ONE_BY_ONE), files: files.filter(runsAlone) },
+  ]
+    .filter((step) => step.files.length > 0)
+    .map((step) => atSize(size, step));
+}
+
+function runsAlone(path: string): boolean {
+  return NEEDS_THE_MACHINE.test(path) && !SHARES_THE_MACHINE.some((pattern) => pattern.test(path));
+}
+
+function atSize(size: Size, step: Step): Step {
+  return { ...step, env: { ...step.env, TEST_SIZE: size } };
 }
 
 /** The words before the first flag are parts of paths. */

@@ -4,12 +4,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isAllowedSkip } from './allowed-skips.js';
 import { filesToRetry } from './retry-policy.js';
 import type { FileReport, RunReport } from './run-reporter.js';
 import { type Counts, total } from './tier-summary.js';
 import { toolCommand } from './tool-command.mjs';
 
 const REPORTER = fileURLToPath(new URL('run-reporter.ts', import.meta.url));
+const PROGRESS_REPORTER = fileURLToPath(new URL('progress-reporter.ts', import.meta.url));
 
 export interface Step {
   readonly name: string;
@@ -20,6 +22,8 @@ export interface Step {
   readonly env?: Readonly<Record<string, string>>;
   /** The step runs vitest: its tests are counted, and `retry-policy.ts` applies. */
   readonly counted?: boolean;
+  /** Vitest prints progress and failures, and nothing about the tests that pass. */
+  readonly quiet?: boolean;
 }
 
 /** `failed` is at least 1 unless `ok`, also if the step could not start. */
@@ -29,6 +33,8 @@ export interface StepResult extends Counts {
   readonly durationMs: number;
   /** Tests that timed out and were run once more. */
   readonly retried: readonly string[];
+  /** Skipped tests that `allowed-skips.ts` does not list. */
+  readonly unexpectedSkips: readonly string[];
 }
 
 export interface StepPlace {
@@ -48,7 +54,9 @@ export async function runStep(step: Step, place: StepPlace): Promise<StepResult>
     : { ...NO_TESTS, ok: await run(step, place) };
   const counts = total(files);
   const durationMs = Date.now() - startedAt;
-  return { name: step.name, ok, durationMs, ...counts, failed: Math.max(ok ? 0 : 1, counts.failed), retried };
+  const failed = Math.max(ok ? 0 : 1, counts.failed);
+  const unexpectedSkips = files.flatMap(({ skips }) => skips).filter((skip) => !isAllowedSkip(skip));
+  return { name: step.name, ok, durationMs, ...counts, failed, retried, unexpectedSkips };
 }
 
 interface TestsRun {
@@ -76,8 +84,9 @@ async function runTests(step: Step, place: StepPlace): Promise<TestsRun> {
 async function runVitest(step: Step, place: StepPlace): Promise<RunReport & { readonly ok: boolean }> {
   const reportPath = join(place.folder, `${step.name.replaceAll(' ', '-')}.vitest.json`);
   rmSync(reportPath, { force: true });
-  // Our reporter comes first, since the default one renames the causes of errors as it prints them.
-  const args = [...step.args, ...(step.files ?? []), `--reporter=${REPORTER}`, '--reporter=default'];
+  // Our reporter comes first, since those of vitest rename the causes of errors as they print them.
+  const reporters = step.quiet ? [REPORTER, PROGRESS_REPORTER, 'minimal'] : [REPORTER, 'default'];
+  const args = [...step.args, ...(step.files ?? []), ...reporters.map((name) => `--reporter=${name}`)];
   const ok = await run({ ...step, args, env: { ...step.env, TEST_REPORT_FILE: reportPath } }, place);
   const report = readReport(reportPath);
   return { ...report, ok: ok && report.complete };

@@ -66,7 +66,7 @@ function run(files: Readonly<Record<string, string>>, project = 'e2e'): Promise<
       ${body}`;
     writeFileSync(join(root, `${name}.test.js`), code);
   }
-  const step = { name: 'tests', bin: 'vitest', args: ['run', '--tagsFilter=!slow'], counted: true };
+  const step = { name: 'tests', bin: 'vitest', args: ['run', '--tagsFilter=!slow'], counted: true, quiet: true };
   return runStep(step, { root, folder: root, output: 'ignore' });
 }
 
@@ -91,6 +91,7 @@ it('only the file that timed out is retried, and the result names its test', asy
     failed: 0,
     skipped: 1,
     deferred: 1,
+    unexpectedSkips: ['other.test.js > skipped'],
     retried: ['wait.test.js > test'],
   });
 });

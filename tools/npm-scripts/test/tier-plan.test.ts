@@ -1,17 +1,11 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { PART_NAMES } from '../src/long-parts.js';
+import { longFiles, PART_NAMES } from '../src/long-parts.js';
 import { ROOT } from '../src/root.mjs';
 import { SLOW_FILES } from '../src/slow-files.js';
-import { planTier } from '../src/tier-plan.js';
+import { quickSteps, stepsOfPart } from '../src/tier-plan.js';
 import type { Step } from '../src/tier-step.js';
-
-function stepsOf(tier: string, ...args: string[]): readonly Step[] {
-  const plan = planTier(tier, args);
-  if (!plan.ok) throw new Error(plan.text);
-  return plan.steps;
-}
 
 const filesOf = (steps: readonly Step[]): string[] => steps.flatMap(({ files = [] }) => files);
 
@@ -24,23 +18,26 @@ function longFilesBelow(folder: string): string[] {
 }
 
 describe('the long tier', () => {
-  it('has each long file and each slow file in exactly one part', () => {
-    const inParts = PART_NAMES.flatMap((part) => filesOf(stepsOf('full', part)));
-    const expected = [...['packages', 'apps', 'tools'].flatMap(longFilesBelow), ...SLOW_FILES];
+  const paths = longFiles(ROOT);
+
+  it('has each long file in exactly one part', () => {
+    const inParts = PART_NAMES.flatMap((part) => filesOf(stepsOfPart(part, 'full', paths)));
+    const expected = ['packages', 'apps', 'tools'].flatMap(longFilesBelow);
     expect(inParts.sort()).toEqual(expected.sort());
   });
 
   it('has no part without files', () => {
-    expect(PART_NAMES.filter((part) => filesOf(stepsOf('full', part)).length === 0)).toEqual([]);
+    expect(PART_NAMES.filter((part) => filesOf(stepsOfPart(part, 'full', paths)).length === 0)).toEqual([]);
   });
 
-  it('is all of its parts if none is named', () => {
-    expect(stepsOf('full')).toEqual(stepsOf('full', ...PART_NAMES));
+  it('passes the size to every step', () => {
+    const steps = PART_NAMES.flatMap((part) => stepsOfPart(part, 'smallest', paths));
+    expect(steps.filter(({ env }) => env?.['TEST_SIZE'] !== 'smallest', paths)).toEqual([]);
   });
 
-  it.each(['nothing', 'constructor', '--help'])("answers the unknown part '%s' with the list of parts", (name) => {
-    const text = expect.stringMatching(new RegExp(`no part '${name}'.*${PART_NAMES.join(' .*')}`, 's'));
-    expect(planTier('full', ['ladder', name])).toEqual({ ok: false, text });
+  it('has a nightly job for each part', () => {
+    const workflow = readFileSync(join(ROOT, '.github/workflows/nightly.yml'), 'utf8');
+    expect(PART_NAMES.filter((part) => !workflow.includes(` - ${part}\n`))).toEqual([]);
   });
 });
 
@@ -51,6 +48,6 @@ describe('the quick tier', () => {
 
   it('runs only tests if it has a filter, and keeps paths apart from flags', () => {
     const selected = { counted: true, files: ['mvcc', 'lease'], args: expect.arrayContaining(['-t', 'expires']) };
-    expect(stepsOf('quick', 'mvcc', 'lease', '-t', 'expires')).toMatchObject([selected, selected]);
+    expect(quickSteps(['mvcc', 'lease', '-t', 'expires'])).toMatchObject([selected, selected]);
   });
 });

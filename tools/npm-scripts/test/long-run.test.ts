@@ -1,0 +1,52 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { PART_NAMES, type PartName } from '../src/long-parts.js';
+import { runParts, usageError } from '../src/long-run.js';
+import { PartResults } from '../src/part-results.js';
+import type { StepResult } from '../src/tier-step.js';
+
+const COUNTS = { passed: 2, failed: 0, skipped: 0, deferred: 0 };
+const PASSED: StepResult = { name: 'step', ok: true, durationMs: 45_000, retried: [], unexpectedSkips: [], ...COUNTS };
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'long-run-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+async function run(commit: string, args: string[], faults: { [P in PartName]?: Partial<StepResult> | Error } = {}) {
+  const ran: PartName[] = [];
+  const runPart = async (part: PartName): Promise<StepResult[]> => {
+    ran.push(part);
+    if (faults[part] instanceof Error) throw faults[part];
+    return [PASSED, { ...PASSED, ...faults[part] }];
+  };
+  return { ran, results: await runParts({ results: new PartResults(folder), commit, seed: 1, runPart }, args) };
+}
+
+it('a run continues after a failure, and the next repeats only the failed and incomplete parts', async () => {
+  const first = await run('a', [], { install: { ok: false }, faults: { unexpectedSkips: ['power cuts'] } });
+  expect(first.ran).toEqual(PART_NAMES);
+  const second = await run('b', []);
+  expect(second.ran).toEqual(['install', 'faults']);
+  expect(second.results[0]).toMatchObject({ outcome: 'passed', commit: 'a', passed: 4, minutes: 1.5 });
+});
+
+it('a named part runs although it has passed', async () => {
+  await run('a', []);
+  expect((await run('a', ['ladder'])).ran).toEqual(['ladder']);
+});
+
+it('a fresh run that was interrupted resumes without older results', async () => {
+  await run('a', []);
+  await expect(run('b', ['--fresh'], { ladder: new Error('interrupted') })).rejects.toThrow('interrupted');
+  expect((await run('b', [])).ran).toEqual(PART_NAMES.slice(PART_NAMES.indexOf('ladder')));
+});
+
+it.each(['nothing', 'constructor', '--help'])("the unknown part '%s' is answered with the list of parts", (name) => {
+  expect(usageError(['--fresh', 'ladder', name])).toMatch(
+    new RegExp(`no part '${name}'.*${PART_NAMES.join(' .*')}`, 's'),
+  );
+});
