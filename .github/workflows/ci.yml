@@ -31,4 +31,7 @@ jobs:
         with:
           node: ${{ matrix.node }}
           cache: ci
-      - run: .ci/run
+      - run: .ci/as-root .ci/run
+      - run: .ci/check-skips
+      - name: Test file permissions, which do not apply to root
+        run: npx vitest run packages/store/test/level-store.test.ts

@@ -27,7 +27,7 @@ jobs:
         with:
           node: '24'
           cache: ci
-      - run: .ci/run
+      - run: .ci/as-root .ci/run
       - run: .ci/check-skips
 
   test:
@@ -65,8 +65,6 @@ jobs:
           - operations
     env:
       PART: ${{ matrix.part }}
-      # These make network namespaces or build images.
-      NEEDS_ROOT: ${{ startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "robustness"]'), matrix.part) }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -82,16 +80,15 @@ jobs:
       # The runner has Java, Maven, Rust and Python.
       - if: matrix.part == 'clients' || matrix.part == 'robustness'
         run: sudo apt-get update && sudo apt-get install --yes protobuf-compiler libprotobuf-dev iproute2 nftables
-      - if: matrix.part == 'backups' || matrix.part == 'embedded'
-        run: sudo apt-get update && sudo apt-get install --yes rclone redis-server
+      - if: matrix.part == 'backups'
+        run: .ci/install-rclone >> "$GITHUB_PATH"
+      - if: matrix.part == 'embedded'
+        run: sudo apt-get update && sudo apt-get install --yes redis-server
       - if: matrix.part == 'console'
         run: bash .ci/install-chromium
       - if: startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "migrations"]'), matrix.part)
         run: |
-          folder=$(sudo --preserve-env env "PATH=$PATH" tools/compat/install-programs.sh)
+          folder=$(.ci/as-root tools/compat/install-programs.sh)
           echo "$folder" >> "$GITHUB_PATH"
-      - if: env.NEEDS_ROOT == 'false'
-        run: npm run test:full -- "$PART"
-      - if: env.NEEDS_ROOT == 'true'
-        run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- "$PART"
+      - run: .ci/as-root npm run test:full -- "$PART"
       - run: .ci/check-skips

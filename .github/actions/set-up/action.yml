@@ -26,3 +26,6 @@ runs:
     - name: Allow the namespaces that tests make
       run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       shell: bash
+    - name: Let tests that run as root clone the checkout
+      run: sudo git config --system --add safe.directory '*'
+      shell: bash
