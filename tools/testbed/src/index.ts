@@ -4,6 +4,8 @@ export { etcdTools } from './etcd-tools.js';
 export { expectEventually, failPendingExpectations } from './expect-eventually.js';
 export { expectSafe } from './expect-safe.js';
 export { freePorts } from './free-ports.js';
+export { KubeAccess } from './kube-access.js';
+export type { KubeApi } from './kube-api.js';
 export { lacks, type Program, reportLack } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
 export { lacksReleases, RELEASES, type Release, releasedServer, releaseOf, unpackRelease } from './releases.js';

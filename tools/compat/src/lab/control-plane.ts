@@ -3,15 +3,12 @@
  * They end with the process namespace of the lab.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { openSync, readFileSync, writeFileSync } from 'node:fs';
+import { openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Authority, type KeyPair, waitUntil } from '@understudy/testbed';
-import { KubeApi } from './kube-api.js';
+import { type KeyPair, KubeAccess, type KubeApi, waitUntil } from '@understudy/testbed';
 import { API_PORT, API_SERVICE_ADDRESS, CLUSTER_DOMAINS, NODE_ADDRESS, RESOLVERS, SERVICE_RANGE } from './network.js';
 
-const API_URL = `https://${NODE_ADDRESS}:${API_PORT}`;
 const STORE_URL = 'http://127.0.0.1:2379';
 const START_MS = 300_000;
 const CONTROLLERS = [
@@ -30,20 +27,14 @@ export class ControlPlane {
   /** For the address of the nodes. */
   readonly certificate: KeyPair;
   readonly #directory: string;
-  readonly #caFile: string;
-  readonly #token = randomUUID();
+  readonly #access: KubeAccess;
   #apiServer: ChildProcess | null = null;
 
   constructor(directory: string) {
     this.#directory = directory;
-    const authority = new Authority(directory);
-    this.#caFile = authority.caFile;
-    const extensions = [`subjectAltName=IP:${NODE_ADDRESS},IP:${API_SERVICE_ADDRESS}`];
-    this.certificate = authority.sign('kubernetes', 'kubernetes', { extensions });
-    this.api = new KubeApi(API_URL, this.#token, readFileSync(this.#caFile));
-    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    writeFileSync(this.#at('accounts.key'), privateKey.export({ type: 'sec1', format: 'pem' }));
-    writeFileSync(this.#at('tokens.csv'), `${this.#token},admin,1,system:masters\n`);
+    this.#access = new KubeAccess(directory, [NODE_ADDRESS, API_SERVICE_ADDRESS], API_PORT);
+    this.api = this.#access.api;
+    this.certificate = this.#access.certificate;
   }
 
   async start(): Promise<void> {
@@ -53,7 +44,7 @@ export class ControlPlane {
     const kubeconfig = this.kubeconfig('default');
     this.#run('kube-controller-manager', [
       ...[`--kubeconfig=${kubeconfig}`, '--secure-port=0', '--leader-elect=false', `--controllers=${CONTROLLERS}`],
-      ...[`--root-ca-file=${this.#caFile}`, '--kube-api-qps=200', '--kube-api-burst=300'],
+      ...[`--root-ca-file=${this.#access.caFile}`, '--kube-api-qps=200', '--kube-api-burst=300'],
     ]);
     // With these zeros it changes no setting of the kernel.
     this.#run('kube-proxy', [
@@ -73,15 +64,7 @@ export class ControlPlane {
 
   /** Writes a file for helm and kubectl, in which this is the current namespace. */
   kubeconfig(namespace: string): string {
-    const config = {
-      ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'lab' },
-      contexts: [{ name: 'lab', context: { cluster: 'lab', user: 'admin', namespace } }],
-      clusters: [{ name: 'lab', cluster: { server: API_URL, 'certificate-authority': this.#caFile } }],
-      users: [{ name: 'admin', user: { token: this.#token } }],
-    };
-    const file = this.#at(`${namespace}.kubeconfig`);
-    writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
-    return file;
+    return this.#access.kubeconfig(namespace);
   }
 
   /** Kills the API server, and starts it again after `during`. */
@@ -93,13 +76,9 @@ export class ControlPlane {
   }
 
   async #startApiServer(): Promise<void> {
-    const key = this.#at('accounts.key');
     this.#apiServer = this.#run('kube-apiserver', [
-      ...[`--etcd-servers=${STORE_URL}`, `--bind-address=${NODE_ADDRESS}`, `--secure-port=${API_PORT}`],
-      ...[`--tls-cert-file=${this.certificate.certFile}`, `--tls-private-key-file=${this.certificate.keyFile}`],
-      ...[`--token-auth-file=${this.#at('tokens.csv')}`, '--authorization-mode=RBAC', `--feature-gates=${FEATURES}`],
-      ...[`--service-account-key-file=${key}`, `--service-account-signing-key-file=${key}`],
-      ...['--service-account-issuer=https://kubernetes.default.svc', `--service-cluster-ip-range=${SERVICE_RANGE}`],
+      ...this.#access.serverFlags,
+      ...[`--etcd-servers=${STORE_URL}`, `--feature-gates=${FEATURES}`, `--service-cluster-ip-range=${SERVICE_RANGE}`],
       // OpenShift enables the second one.
       '--enable-admission-plugins=PodTopologyLabels,OwnerReferencesPermissionEnforcement',
     ]);

@@ -1,4 +1,4 @@
-/** The fields of Kubernetes' objects that the lab reads. */
+/** The fields of Kubernetes' objects that the lab reads, and their paths. */
 
 export type Texts = Readonly<Record<string, string>>;
 
@@ -109,4 +109,8 @@ export function secretText(secret: KeyedObject, key: string): string {
   const value = secret.data?.[key];
   if (value === undefined) throw new Error(`the secret ${secret.metadata.name} has no key ${key}`);
   return Buffer.from(value, 'base64').toString();
+}
+
+export function pathOf(collection: string, namespace: string, name: string): string {
+  return `/api/v1/namespaces/${namespace}/${collection}/${name}`;
 }

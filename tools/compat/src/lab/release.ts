@@ -5,13 +5,13 @@ import type { Agent } from 'node:https';
 import { join } from 'node:path';
 import { waitUntil } from '@understudy/testbed';
 import { ROOT } from '../deploy-files.js';
-import { pathOf } from './kube-api.js';
 import {
   isReady,
   type KeyedObject,
   type KubeObject,
   ordinalOf,
   type Pod,
+  pathOf,
   type StatefulSet,
   secretText,
 } from './kube-objects.js';

@@ -1,6 +1,6 @@
 /** The variables of a container: from its pod's fields, from secrets, and the address of the API. */
-import { type KubeApi, pathOf } from '../kube-api.js';
-import { type FieldRef, type KeyedObject, type Pod, secretText, type Texts } from '../kube-objects.js';
+import type { KubeApi } from '@understudy/testbed';
+import { type FieldRef, type KeyedObject, type Pod, pathOf, secretText, type Texts } from '../kube-objects.js';
 import { API_SERVICE_ADDRESS } from '../network.js';
 
 export async function environmentOf(api: KubeApi, pod: Pod): Promise<Texts> {

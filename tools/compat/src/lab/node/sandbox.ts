@@ -3,9 +3,9 @@ import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
+import type { KubeApi } from '@understudy/testbed';
 import { type Container, prepareContainer } from '../../container-command.js';
 import type { Image } from '../../container-image.js';
-import type { KubeApi } from '../kube-api.js';
 import type { Pod } from '../kube-objects.js';
 import type { Network, PodDns, PodNetwork } from '../network.js';
 import { environmentOf, expand } from './environment.js';

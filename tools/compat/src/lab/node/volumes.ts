@@ -1,12 +1,13 @@
 /** The volumes of one pod as folders, with the owners and modes that a kubelet gives them. */
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type KubeApi, pathOf } from '../kube-api.js';
+import type { KubeApi } from '@understudy/testbed';
 import {
   type KeyedObject,
   type KubeObject,
   type Pod,
   type Projection,
+  pathOf,
   secretText,
   type Texts,
   type Volume,

@@ -4,9 +4,17 @@ import { Agent, request } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KubeObject } from './kube-objects.js';
 
 type Method = 'GET' | 'POST' | 'PATCH' | 'DELETE';
+
+type OnChange<T> = (object: T, isGone: boolean) => void;
+
+interface FollowOptions {
+  /** Called before all objects are reported anew. Deletions since the last watch are not reported. */
+  readonly onList?: () => void;
+  /** Once it is aborted, a watch that ends is not started again. */
+  readonly signal?: AbortSignal;
+}
 
 export class KubeApi {
   readonly #url: string;
@@ -27,14 +35,15 @@ export class KubeApi {
     return (answer.startsWith('{') ? JSON.parse(answer) : answer) as T;
   }
 
-  /** Reports each object of the collection, and then each change, for as long as the process lives. */
-  async follow<T extends KubeObject>(path: string, onChange: (object: T, isGone: boolean) => void): Promise<never> {
+  /** Reports each object of the collection, and then each change. */
+  async follow<T>(path: string, onChange: OnChange<T>, { onList, signal }: FollowOptions = {}): Promise<void> {
     // It fails while the server is away, which a scenario may ask for.
-    for (; ; await sleep(500)) await this.#listAndWatch(path, onChange).catch(() => undefined);
+    for (; !signal?.aborted; await sleep(500)) await this.#listAndWatch(path, onChange, onList).catch(() => undefined);
   }
 
-  async #listAndWatch<T>(path: string, onChange: (object: T, isGone: boolean) => void): Promise<void> {
-    const { items, metadata } = await this.call<KubeObject & { items: T[] }>('GET', path);
+  async #listAndWatch<T>(path: string, onChange: OnChange<T>, onList?: () => void): Promise<void> {
+    const { items, metadata } = await this.call<{ items: T[]; metadata: { resourceVersion: string } }>('GET', path);
+    onList?.();
     for (const item of items) onChange(item, false);
     const input = await this.#open(
       'GET',
@@ -58,8 +67,4 @@ export class KubeApi {
       request(`${this.#url}${path}`, { method, headers, agent: this.#agent }, resolve).on('error', reject).end(payload);
     });
   }
-}
-
-export function pathOf(collection: string, namespace: string, name: string): string {
-  return `/api/v1/namespaces/${namespace}/${collection}/${name}`;
 }
