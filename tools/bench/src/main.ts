@@ -47,6 +47,8 @@ import { listFlood } from './slow/list-flood.js';
 import { benchSlowDisk } from './slow/slow-disk.js';
 import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
+import { benchControlPlanes } from './together/control-planes.js';
+import { benchForwarding } from './together/forwarding.js';
 import { benchOrdinaryDay } from './together/ordinary-day.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -57,6 +59,8 @@ const COMPARED_UNDER_GO = [
   'day',
   'quiet-day',
   'day-latency',
+  'forward',
+  'forward-tls',
   'updates',
   'uncompacted',
   'secured',
@@ -70,7 +74,7 @@ const COMPARED_UNDER_GO = [
   'list-flood',
 ] as const;
 const NEED_GO = [...COMPARED_UNDER_GO, 'counts'] as const;
-const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'idle', 'memory', 'learner'] as const;
+const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'kubernetes', 'idle', 'memory', 'learner'] as const;
 const SCENARIOS = [
   ...COMPARED,
   'engines',
@@ -95,6 +99,9 @@ const SCENARIOS_HELP = `
 Scenarios with both sides at the same moment, for CPU in percent of a core and peak memory:
   day         an ordinary day: --rate of Kubernetes' writes a second, and as many gets; needs Go
   quiet-day   the same at a fifth of that rate
+  forward     the load of day through a standby, beside "etcd grpc-proxy"; only these two processes count
+  forward-tls the same with TLS; needs openssl
+  kubernetes  a control plane with 200 nodes and 2,000 pods, under load and at rest; needs Kubernetes and openssl
 Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
   puts        256 bytes, by 1 client and by 1,000
   large-puts  64 kB, by 16 clients
@@ -137,8 +144,8 @@ const command = new Command('bench')
   )
   .option('--runs <count>', "pairs of runs of each scenario under etcd's Go client", count, 3)
   .option('--percent <count>', 'of the requests, keys and seconds of those scenarios, for a short trial', count, 100)
-  .option('--rate <count>', 'day: writes a second for each side; keep the machine below saturation', count, 100)
-  .option('--seconds <seconds>', 'day: how long it is measured, after the warm-up', count, 240)
+  .option('--rate <count>', 'day, forward: writes a second for each side; stay below saturation', count, 100)
+  .option('--seconds <seconds>', 'day, forward, kubernetes at rest: how long it is measured', count, 240)
   .option('--against <file>', 'compare with the dist/understudy.js of another build, instead of etcd', file)
   .option('--against-node <file>', 'compare with our server on this Node executable, instead of etcd', file)
   .option('--rss-puts <count>', 'memory: puts before it is read', count, 200_000)
@@ -211,7 +218,8 @@ const valueBytes = SMALL_BYTES;
 const pairs = { runs: options.runs, scale: options.percent / 100, client: go ? 'go' : 'grpc' } as const;
 const other: Side | null = etcd ? { name: 'etcd', kind: 'etcd' } : baseline;
 const servers: Side[] = [{ name: 'understudy' }, ...(other === null ? [] : [other])];
-const day = { sides: servers, rate: options.rate, seconds: options.seconds, scale: pairs.scale };
+const spans = { sides: servers, seconds: options.seconds, scale: pairs.scale };
+const day = { ...spans, rate: options.rate };
 const inTurns =
   (...works: Work[]) =>
   (comparison: Comparison) =>
@@ -224,6 +232,9 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   day: (comparison) => benchOrdinaryDay(comparison, day),
   'quiet-day': (comparison) => benchOrdinaryDay(comparison, { ...day, rate: day.rate / 5 }),
   'day-latency': inTurns(ordinaryLatencies),
+  forward: (comparison) => benchForwarding(comparison, day, { tls: false }),
+  'forward-tls': (comparison) => benchForwarding(comparison, day, { tls: true }),
+  kubernetes: (comparison) => benchControlPlanes(comparison, spans),
   updates: inTurns(updates),
   uncompacted: inTurns(uncompactedUpdates),
   secured: (comparison) =>

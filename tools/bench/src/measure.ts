@@ -89,6 +89,8 @@ export interface Measurement extends LoadResult {
 
 export type Endpoint = Pick<TestMember, 'clientUrl' | 'tlsUrl'>;
 
+export const urlOf = ({ clientUrl, tlsUrl }: Endpoint): string => tlsUrl ?? clientUrl;
+
 export const pidsOf = (members: readonly TestMember[]): number[] => members.map(({ process }) => process.pid);
 
 export function runShape(members: readonly Endpoint[], shape: LoadShape, onCue?: () => void): Promise<LoadResult> {
@@ -96,9 +98,7 @@ export function runShape(members: readonly Endpoint[], shape: LoadShape, onCue?:
 }
 
 export function loadCommand(members: readonly Endpoint[], shape: LoadShape): string[] {
-  const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(
-    ({ clientUrl, tlsUrl }) => tlsUrl ?? clientUrl,
-  );
+  const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(urlOf);
   const order: LoadOrder = { clients: 1, connections: 1, keys: shape.requests ?? 1, ...shape, endpoints };
   const program = shape.client === 'go' ? [goLoadPath()] : nodeScript('./load.ts');
   return [...program, JSON.stringify(order)];

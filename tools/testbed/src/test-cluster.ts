@@ -30,7 +30,7 @@ export interface TestClusterOptions {
   readonly flags?: readonly string[];
   /** Members reach each other through `links`, which a test can cut. Default false. */
   readonly linked?: boolean;
-  /** Peers use mutual TLS, and each member also serves clients at its `tlsUrl`. Needs openssl. Default false. */
+  /** Peers use mutual TLS, and each member also serves and advertises a `tlsUrl`. Needs openssl. Default false. */
   readonly tls?: boolean;
 }
 
@@ -178,7 +178,7 @@ export class TestCluster {
       `--name=${name}`,
       `--data-dir=${dataDir}`,
       `--listen-client-urls=${clientUrl}${tlsUrl === undefined ? '' : `,${tlsUrl}`}`,
-      `--advertise-client-urls=${clientUrl}`,
+      `--advertise-client-urls=${tlsUrl ?? clientUrl}`,
       `--listen-peer-urls=${listenPeerUrl}`,
       `--initial-advertise-peer-urls=${peerUrl}`,
       ...joining,

@@ -3,9 +3,9 @@ import type { TestClusterOptions, TestMember } from '@understudy/testbed';
 import type { Comparison } from '../comparison.js';
 import { leaderFirst } from '../measure.js';
 import { inPairs, type PairsOptions, type Run } from '../pairs.js';
+import { runPrerequisite } from '../prerequisite.js';
 import { measureBystanders } from './bystanders.js';
 import { PeerProxies } from './peer-proxies.js';
-import { runPrerequisite } from './prerequisite.js';
 import { startWrapped } from './wrapped-cluster.js';
 
 const ROUND_TRIP_MS = 300;

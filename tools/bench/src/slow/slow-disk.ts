@@ -6,9 +6,9 @@ import { cacheFolder, type TestClusterOptions, type TestMember } from '@understu
 import type { Comparison } from '../comparison.js';
 import { leaderFirst } from '../measure.js';
 import { inPairs, type PairsOptions, type Run } from '../pairs.js';
+import { runPrerequisite } from '../prerequisite.js';
 import { print } from '../print.js';
 import { measureBystanders } from './bystanders.js';
-import { runPrerequisite } from './prerequisite.js';
 import { startWrapped } from './wrapped-cluster.js';
 
 const SOURCE = fileURLToPath(new URL('./delay-syncs.c', import.meta.url));

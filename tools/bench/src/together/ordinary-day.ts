@@ -2,21 +2,23 @@
 import type { TestCluster } from '@understudy/testbed';
 import type { Comparison } from '../comparison.js';
 import { type Endpoint, leaderFirst, pidsOf, runShape } from '../measure.js';
-import { FILL, type Shape, type Side } from '../pairs.js';
+import { FILL, type Shape } from '../pairs.js';
 import { OBJECTS } from '../shapes.js';
-import { addCpu, addPeakMemory, type Subject, together } from './spans.js';
+import {
+  addCpu,
+  addPeakMemory,
+  type Defer,
+  SPAN_SECONDS,
+  type Subject,
+  type TogetherOptions,
+  together,
+} from './spans.js';
 
-const SPAN_SECONDS = 15;
 const WARM_UP_SPANS = 3;
 
-export interface DayOptions {
-  readonly sides: readonly Side[];
+export interface DayOptions extends TogetherOptions {
   /** Writes a second, for each side. */
   readonly rate: number;
-  /** How long it is measured; rounded up to whole spans. */
-  readonly seconds: number;
-  /** Multiplies the keys and the length of a span. */
-  readonly scale: number;
 }
 
 /** The processes that the clients use. */
@@ -30,11 +32,11 @@ export function benchOrdinaryDay(comparison: Comparison, options: DayOptions): P
 }
 
 /** Fills each cluster, and then loads and measures the processes that `enter` returns. */
-async function measureDay(
+export async function measureDay(
   comparison: Comparison,
   title: string,
   { sides, rate, seconds, scale }: DayOptions,
-  enter: (cluster: TestCluster) => Promise<Entrance>,
+  enter: (cluster: TestCluster, defer: Defer) => Promise<Entrance>,
 ): Promise<void> {
   const name = `${title}, ${rate} writes a second`;
   const keys = Math.ceil(OBJECTS.keys * scale);
@@ -42,9 +44,9 @@ async function measureDay(
   const day: Shape = { ...OBJECTS, op: 'day', keys, perSecond: rate, seconds: span, compactSeconds: span };
   await together(
     sides,
-    async (cluster, side) => {
+    async (cluster, side, defer) => {
       await send(cluster, cluster.members, { ...FILL, requests: keys, valueBytes: OBJECTS.valueBytes });
-      return { name: side.name, cluster, ...(await enter(cluster)) };
+      return { name: side.name, cluster, ...(await enter(cluster, defer)) };
     },
     async (subjects) => {
       await addCpu(comparison, subjects, {

@@ -10,6 +10,16 @@ import { peakMemoryMb, totalCpuMs } from '../process-usage.js';
 import { QUIET } from '../server-flags.js';
 import { shown } from '../table.js';
 
+export const SPAN_SECONDS = 15;
+
+export interface TogetherOptions {
+  readonly sides: readonly Side[];
+  /** How long a steady load is measured; rounded up to whole spans. */
+  readonly seconds: number;
+  /** Multiplies the number of objects and the length of a span. */
+  readonly scale: number;
+}
+
 /** A running side. */
 export interface Subject {
   /** As the comparison knows it. */
@@ -83,6 +93,8 @@ export function addPeakMemory(comparison: Comparison, subjects: readonly Subject
 
 /** Like `Promise.all`, but rejects only after all have settled, so that nothing starts a process during the cleanup. */
 async function allFinished<T>(promises: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(promises);
+  const outcomes = await Promise.allSettled(promises);
+  const errors = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason] : []));
+  if (errors.length > 1) throw new AggregateError(errors, 'both sides failed');
   return Promise.all(promises);
 }
