@@ -142,7 +142,7 @@ describe('docs/install.md, in an empty home directory', { timeout: 2 * INSTALL_M
   );
 
   it('installs from a git URL with npm 12', async () => {
-    const npm12 = 'npm_config_prefix=~/npm12 npx --yes -p node@24 -p npm@12';
+    const npm12 = `PATH=$(npx --yes -p node@24 -p npm@12 -c 'echo "$PATH"') npm_config_prefix=~/npm12`;
     await shell(`mkdir -p ~/npm12/lib; cd; ${npm12} ${blocks.find((block) => block.includes('git+'))}`);
     await addLearner(home('npm12/bin/understudy'), home('npm12/bin/understudyctl'));
   });
