@@ -16,6 +16,7 @@ import { type ClusterReport, formatId, type MemberRecord, type MemberView } from
 import { describe, expect, it } from 'vitest';
 import { decide } from '../src/bootstrap/decide.js';
 import type { Answers } from '../src/bootstrap/decision.js';
+import { ownListDigest } from '../src/bootstrap/same-list.js';
 import { WipedError } from '../src/bootstrap/wiped-mark.js';
 import { type Config, resolveOptions } from '../src/config/config.js';
 import { NO_HOSTS } from '../src/config/discovered-hosts.js';
@@ -303,6 +304,24 @@ describe('with --bootstrap-expect or SRV records,', () => {
         { kind: 'join', memberId, bootstrap: [] },
         asB,
       ],
+    ]);
+  });
+
+  describe('a machine that compares the lists', () => {
+    const listing = (host: string, hosts: string, count = 3) =>
+      empty(host, { view: ownListDigest(list(hosts, count, host)) });
+    const [b, otherC] = [listing('b', 'abc'), listing('c', 'cde')];
+    const differs = waits(/differ from those of http:..c.test:1;/);
+    const bySrv = { config: { ...usual.config, srv: { names: { http: '', https: '' }, expect: 3 } } };
+    table(usual, [
+      ['accepts another order, and more standbys', [b, listing('c', 'cbad')], bootstraps(...'abc')],
+      ['waits if the initial members differ', [b, otherC], differs],
+      ['waits if their number differs', [b, listing('c', 'abcde', 5)], differs],
+      ['says so even if another machine would bootstrap', [empty('a'), otherC], differs, asB],
+      ['compares the rest of a long list', [listing('c', 'ca', 1)], differs, { config: list('ac', 1) }],
+      ['ignores the rest if that is a minority', [empty('b'), otherC], bootstraps(...'ab'), { config: list('abc', 2) }],
+      ['still follows an existing cluster', [member('b', OTHER), otherC], standsBy(OTHER)],
+      ['does not compare SRV records', [b, otherC], bootstraps(...'abc'), bySrv],
     ]);
   });
 

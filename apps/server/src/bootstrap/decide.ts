@@ -25,6 +25,7 @@ import { type Answers, type DecisionOptions, refuseFlag } from './decision.js';
 import { bootstrapOptions, joinAsAdded, startAsInitialMember } from './initial-cluster.js';
 import { bootstrapByDns, bootstrapByStatefulSet } from './new-cluster.js';
 import { followPods } from './recorded-cluster.js';
+import { ifListsAgree } from './same-list.js';
 import { methodOf } from './sources/flags.js';
 
 /** `answers` is null until the other machines have been probed. */
@@ -41,8 +42,10 @@ function decideByMethod(disk: DiskWithoutLog, answers: Answers | null, options: 
   if (method.kind === 'flags') return standby === null ? decideByFlags(answers, options) : remainStandby(answers);
 
   const registration = standby?.registration ?? '';
-  if (method.kind === 'list')
-    return answers === null ? ASK : decideByList(registration, answers, bootstrapOptions(options));
+  if (method.kind === 'list') {
+    if (answers === null) return ASK;
+    return ifListsAgree(decideByList(registration, answers, bootstrapOptions(options)), answers.machines, options);
+  }
 
   if (answers === null) return waitFor('the other machines have not been asked yet');
   if (method.kind === 'stateful-set') {

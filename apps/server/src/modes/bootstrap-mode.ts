@@ -4,6 +4,7 @@ import { type BootstrapMode, waitToBootstrap } from '@understudy/cluster/interna
 import { decide } from '../bootstrap/decide.js';
 import { withNonce } from '../bootstrap/decide-start.js';
 import { createProbe } from '../bootstrap/probe.js';
+import { ownListDigest } from '../bootstrap/same-list.js';
 import type { Config } from '../config/config.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import { localMachine, type MachineDeps } from './local-machine.js';
@@ -26,6 +27,7 @@ export function openBootstrapMode(deps: BootstrapModeDeps, config: Config): Prom
       const probe = createProbe({ dial: peerPort.dial, statefulSet }, disk, options);
       return async () => decide(disk, await probe(), options);
     },
+    view: ownListDigest(config),
     intervalMs: statefulSet === null ? INTERVAL_MS : POD_INTERVAL_MS,
     onWait: (reason) => clientPort.explainWait(reason),
     onEnd: () => clientPort.release(),

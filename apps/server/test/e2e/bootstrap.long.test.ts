@@ -80,6 +80,18 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
     expect((await reportOf(a)).clusterId).not.toBe(first.clusterId);
   });
 
+  it('initial members with different lists wait until that is corrected', async () => {
+    const [a, b, c] = await equalThree(3);
+    c.process.start([`--join=${c.peerUrl},${b.peerUrl}`, '--bootstrap-expect=2']);
+    await says(c, /never had one/);
+    start(a, b);
+    for (const machine of [a, b, c]) await says(machine, /give all machines the same --join/);
+    expect(await Promise.all([a, b, c].map(memoryOf))).toEqual(['none', 'none', 'none']);
+    await kill(c);
+    start(c);
+    await fill(a, b, c);
+  });
+
   it('machines that lose their disks one after the other bootstrap nothing', async () => {
     const begun = await equalMachines(3, 3, 'activeSize=3');
     cluster = begun.cluster;

@@ -4,18 +4,24 @@
  * bootstraps, and the other initial members join when it reports them. Pure.
  */
 
+import { createHash } from 'node:crypto';
 import type { Answer } from '../peers/discovery.js';
 import { type BootstrapOptions, type MemberPlan, type Wait, waitFor } from './decision.js';
 import { type InitialMachine, initialMembers } from './initial-members.js';
 
 /** Null if enough of the list has answered. */
-export function waitForList(
-  machines: readonly Answer[],
-  { needsInitialOnly, initialUrls }: BootstrapOptions,
-): Wait | null {
-  return waitForAll(
-    machines.filter(({ kind, url }) => kind !== 'silent' || !needsInitialOnly || initialUrls.includes(url)),
-  );
+export function waitForList(machines: readonly Answer[], options: BootstrapOptions): Wait | null {
+  return waitForAll(machines.filter(({ kind, url }) => kind !== 'silent' || mustAnswer(url, options)));
+}
+
+/** Whether a bootstrap needs the answer of this machine of the list. */
+export function mustAnswer(url: string, { needsInitialOnly, initialUrls }: BootstrapOptions): boolean {
+  return !needsInitialOnly || initialUrls.includes(url);
+}
+
+/** Identifies a list of initial members, in any order. */
+export function listDigest(initialUrls: readonly string[]): string {
+  return createHash('sha256').update(initialUrls.toSorted().join()).digest('hex').slice(0, 16);
 }
 
 /** The waiting initial member with the lowest URL bootstraps: the lists of the machines may have different orders. */

@@ -24,7 +24,14 @@ export {
   planJoin,
   refuseIfTwoClusters,
 } from '../bootstrap/existing-cluster.js';
-export { machinesAt, planBootstrap, waitForAll, waitForBootstrapBy } from '../bootstrap/new-cluster.js';
+export {
+  listDigest,
+  machinesAt,
+  mustAnswer,
+  planBootstrap,
+  waitForAll,
+  waitForBootstrapBy,
+} from '../bootstrap/new-cluster.js';
 export { hasLog, probeMachines, readDiskState } from '../bootstrap/probe.js';
 export { type AskMembers, planRestart, type StoredIdentity } from '../bootstrap/restart.js';
 export { hasPeers, openOrRepairLog, refetchLog } from '../directory/damage.js';

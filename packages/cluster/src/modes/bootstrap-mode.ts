@@ -18,6 +18,8 @@ const PATIENCE_MS = 2000;
 export interface BootstrapHost {
   /** Returns a function that probes the other machines, and decides. It never rejects. */
   readonly newDecider: (disk: DiskState) => () => Promise<Decision>;
+  /** What the other machines are told until a decision has a `Wait.view`. */
+  readonly view?: string | undefined;
   /** The pause between two probes. */
   readonly intervalMs: number;
   readonly onWait: (reason: string) => void;
@@ -56,6 +58,7 @@ export class BootstrapMode {
     this.#machine = machine;
     this.#host = host;
     this.#registration = registration;
+    this.#view = host.view;
     machine.endpoint.standBy(() => ({ kind: 'none', registration, view: this.#view }));
     machine.logger.info(
       { machines: machine.options.namedUrls },

@@ -1,6 +1,5 @@
 /** The bootstrap decision for a replica, which finds the other machines by `peers`. */
 
-import { createHash } from 'node:crypto';
 import { decideByList, decideRole, remainStandby } from '../bootstrap/decide.js';
 import {
   ASK,
@@ -12,6 +11,7 @@ import {
   waitFor,
 } from '../bootstrap/decision.js';
 import { joinOrStandBy } from '../bootstrap/existing-cluster.js';
+import { listDigest } from '../bootstrap/new-cluster.js';
 import { probeMachines } from '../bootstrap/probe.js';
 import { formatId, randomId } from '../records/member-id.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
@@ -51,7 +51,7 @@ export function newDecider(
 /** Machines with different lists would each count a shared one, and bootstrap two clusters. So they compare digests. */
 function ifListsAgree(decision: Decision, { machines }: ProbeResult, { initialUrls }: BootstrapOptions): Decision {
   if (decision.kind !== 'wait' && !(decision.kind === 'bootstrap' && decision.isFounding)) return decision;
-  const view = createHash('sha256').update(initialUrls.join()).digest('hex').slice(0, 16);
+  const view = listDigest(initialUrls);
   const differing = machines.filter((one) => one.kind === 'none' && initialUrls.includes(one.url) && one.view !== view);
   if (differing.length === 0) return decision.kind === 'wait' ? { ...decision, view } : decision;
   const urls = differing.map(({ url }) => url).join(', ');
