@@ -2,15 +2,20 @@
 import { listConditions, type Probe } from '@understudy/protocol/internal';
 
 const PROBES: Record<Probe, string> = {
-  health: 'health',
+  health: '`/health`',
   serializable: 'serializable',
   grpc: 'gRPC',
   reader: 'reader',
 };
 
-const HEAD = `| condition | meaning | blocks | check of \`/readyz\` | other probes | [problem](status.md#problems) |
-|---|---|---|---|---|---|
-`;
+const HEAD = [
+  'condition',
+  'meaning',
+  'blocks',
+  '`/readyz` fails the check',
+  ...Object.values(PROBES),
+  '[problem](status.md#problems)',
+];
 
 export function conditionsTable(): string {
   const quoted = (name: string): string => `\`${name}\``;
@@ -19,8 +24,8 @@ export function conditionsTable(): string {
     meaning,
     blocks,
     check && quoted(check),
-    probes.map((probe) => PROBES[probe]).join(', '),
+    ...Object.keys(PROBES).map((name) => (probes.some((probe) => probe === name) ? 'fails' : '')),
     problems?.map(quoted).join(', '),
   ]);
-  return HEAD + rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+  return [HEAD, HEAD.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }

@@ -21,7 +21,7 @@ const WRITTEN_DEFAULT = / \(default: (.*)\)$/;
 const OTHERS = `
 ## Other flags of etcd
 
-Each may have the values that ask for what the server does anyway. Any other value is refused, for the reason given here.
+Only values that match what the server already does are accepted. The last column says why others are refused.
 
 | flag | accepted | otherwise |
 |---|---|---|
@@ -108,7 +108,8 @@ function row(flag: Flag): string {
   const [meaning, written] = helpOf(flag).split(WRITTEN_DEFAULT);
   const fallback = flag.default;
   const value = fallback === undefined ? (written ?? '') : `\`${formatValue(flag, fallback)}\``;
-  return `| \`--${flag.name}\` | ${value} | ${meaning?.replaceAll('|', '\\|')} |\n`;
+  const placeholder = flag.kind === 'boolean' ? '' : ` <${flag.value.replaceAll('|', '\\|')}>`;
+  return `| \`--${flag.name}${placeholder}\` | ${value} | ${meaning?.replaceAll('|', '\\|')} |\n`;
 }
 
 function otherRow({ name, accepted, refusal }: OtherEtcdFlag): string {
