@@ -22,6 +22,7 @@ import { dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';
+import { keepLastResult } from './last-result.js';
 import { StandbyBackend } from './standby-backend.js';
 import { TargetVerifier } from './target-verifier.js';
 import { LIVENESS_TIMEOUT_MS, UnreachableMembers } from './unreachable-members.js';
@@ -67,6 +68,10 @@ export class ForwardingPort extends ClientPort {
   #member: ClientBackend | null = null;
   /** Functions that close the backends of former members. */
   readonly #lingering = new Set<() => void>();
+  readonly #targetsIn = keepLastResult((cluster: ClusterReport | null, ...shunnedUrls: string[]) => {
+    const atPeerPorts = this.#network.connectAsClient !== undefined;
+    return clientTargets(cluster, shunnedUrls, atPeerPorts);
+  });
 
   constructor(logger: Logger, network: Network, peerDial: () => Dial, routes?: HttpRoutes) {
     super(VERSION_REPORT, undefined, routes);
@@ -135,9 +140,8 @@ export class ForwardingPort extends ClientPort {
   }
 
   /** Client URLs, the leader's first. */
-  targets(): string[] {
-    const atPeerPorts = this.#network.connectAsClient !== undefined;
-    return clientTargets(this.cluster, this.#source?.shunnedUrls ?? [], atPeerPorts);
+  targets(): readonly string[] {
+    return this.#targetsIn(this.cluster, ...(this.#source?.shunnedUrls ?? []));
   }
 
   leaderChanged(): void {

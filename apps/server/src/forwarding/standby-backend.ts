@@ -20,6 +20,7 @@ import {
   wasForwarded,
 } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';
+import { keepLastResult } from './last-result.js';
 
 export interface StandbyBackendDeps extends ForwardOptions {
   readonly guard: HostGuard;
@@ -49,6 +50,7 @@ export class StandbyBackend implements ClientBackend {
   readonly #mode: Config['standbyMode'];
   readonly #forwarded = new Set<{ close(): void }>();
   readonly #http2: Http2Forwarding;
+  readonly #parse = keepLastResult((...urls: string[]): readonly URL[] => urls.map((url) => new URL(url)));
 
   constructor(deps: StandbyBackendDeps, mode: Config['standbyMode']) {
     this.#deps = deps;
@@ -81,7 +83,7 @@ export class StandbyBackend implements ClientBackend {
       request.resume();
       answerUnavailable(response, isForwarded ? this.#whyNotAgain : NO_MEMBER);
     } else if (this.#mode === 'forward') {
-      forwardRequest(request, response, targets.map(toUrl), this.#deps.tls, this.#deps);
+      forwardRequest(request, response, this.#parse(...targets), this.#deps.tls, this.#deps);
     } else {
       request.resume();
       this.#redirect(request, response).catch(this.#deps.onDefect);
@@ -101,7 +103,7 @@ export class StandbyBackend implements ClientBackend {
     } else if (this.#mode === 'redirect') {
       this.#redirectUpgrade(request, socket).catch(this.#deps.onDefect);
     } else {
-      const pipe = forwardUpgrade(request, socket, head, targets.map(toUrl), this.#deps.tls, this.#deps);
+      const pipe = forwardUpgrade(request, socket, head, this.#parse(...targets), this.#deps.tls, this.#deps);
       this.#forwarded.add(pipe);
       socket.once('close', () => this.#forwarded.delete(pipe));
     }
@@ -146,7 +148,7 @@ export class StandbyBackend implements ClientBackend {
 
   #http2Targets(isGrpc: boolean): readonly URL[] {
     const forwards = this.#mode === 'forward' || (this.#mode === 'auto' && isGrpc);
-    return forwards ? this.#deps.targets().map(toUrl) : [];
+    return forwards ? this.#parse(...this.#deps.targets()) : [];
   }
 }
 
@@ -157,10 +159,6 @@ function answerUnavailable(response: ServerResponse, text: string): void {
 
 function unavailable(text: string): string {
   return rawHttpResponse('503 Service Unavailable', text, { 'Retry-After': String(RETRY_AFTER_SECONDS) });
-}
-
-function toUrl(url: string): URL {
-  return new URL(url);
 }
 
 /** The request line may have a whole URL, as for a proxy: then only the part after the host is kept. */
