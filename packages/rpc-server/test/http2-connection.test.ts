@@ -32,7 +32,7 @@ describe('an HTTP/2 connection ends with a reason', () => {
     bytes.writeUInt32BE(value, 2);
     return bytes;
   };
-  const literal = (name: string, length: number): Buffer => encodeFields({ [name]: 'x'.repeat(length) });
+  const literal = (name: string, length: number): Uint8Array => encodeFields({ [name]: 'x'.repeat(length) });
   const cases: readonly [string, number, readonly Buffer[]][] = [
     ['a frame above the limit', 6, [Buffer.from([0, 0x40, 1, 0, 0, 0, 0, 0, 1])]],
     ['data on a stream that was never open', 1, [frame(DATA, 0, 9)]],

@@ -29,6 +29,8 @@ const STATIC_TABLE: readonly (readonly [string, string])[] = [
   ['www-authenticate', ''],
 ];
 
+export const STATIC_TABLE_LENGTH = STATIC_TABLE.length;
+
 /** The number of evicted entries at which the arrays are shortened. */
 const COMPACT_AT = 256;
 const MAX_INTEGER = 2 ** 24;

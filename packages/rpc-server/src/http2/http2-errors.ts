@@ -14,7 +14,7 @@ export const ErrorCode = {
 } as const;
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 
-/** The client broke the protocol in a way that ends the whole connection. */
+/** The peer broke the protocol in a way that ends the whole connection. */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
   readonly code: ErrorCode;

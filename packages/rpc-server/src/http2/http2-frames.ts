@@ -26,9 +26,12 @@ export const Setting = {
   MAX_HEADER_LIST_SIZE: 0x6,
 } as const;
 
+/** The role of this process on a connection. */
+export type Side = 'client' | 'server';
+
 export const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 export const FRAME_HEADER_BYTES = 9;
-/** The default limit of both sides; this server never sends larger frames. */
+/** The default limit of both sides; larger frames are never sent. */
 export const MAX_FRAME_BYTES = 16_384;
 /** The default size of the HPACK table. */
 export const DEFAULT_TABLE_BYTES = 4096;

@@ -1,23 +1,24 @@
 /**
  * Parses what a connection receives: the preface, then frames. It checks their form and order (RFC 9113, section 6),
- * and assembles and decodes header blocks. The state of streams is not known here: `Http2Connection` checks it. Throws
- * a ConnectionError if the client breaks the protocol.
+ * and assembles and decodes header blocks. The state of streams is not known here: `Http2Endpoint` checks it. Throws
+ * a ConnectionError if the peer breaks the protocol.
  */
 import type { FloodLimit } from './flood-limit.js';
+import { HeaderList } from './header-list.js';
 import { HpackDecoder } from './hpack-decoder.js';
 import { ConnectionError, ErrorCode, protocolError } from './http2-errors.js';
-import { Flag, FrameReader, FrameType, PREFACE } from './http2-frames.js';
-import { RequestHeaders } from './request-headers.js';
+import { Flag, FrameReader, FrameType, PREFACE, type Side } from './http2-frames.js';
+import { REQUEST_PSEUDO_NAMES } from './request-headers.js';
 
 export interface Http2Events {
-  /** A header block is complete: a request, or the trailers of one. */
-  onHeaders(streamId: number, headers: RequestHeaders, endStream: boolean): void;
+  /** A header block is complete: a request, a response, or trailers. */
+  onHeaders(streamId: number, headers: HeaderList, endStream: boolean): void;
   /** `payload` is a view; `frameBytes` also has the padding, and is what counts for the windows. */
   onData(streamId: number, payload: Buffer, frameBytes: number, endStream: boolean): void;
-  onReset(streamId: number): void;
-  /** The client is about to close the connection. */
-  onGoAway(): void;
-  /** The client's settings, as pairs of identifier and value. */
+  onReset(streamId: number, code: ErrorCode): void;
+  /** The peer is about to close the connection, and has not processed streams above `lastStreamId`. */
+  onGoAway(lastStreamId: number): void;
+  /** The peer's settings, as pairs of identifier and value. */
   onSettings(settings: readonly (readonly [number, number])[]): void;
   /** `body` has eight bytes. */
   onPing(body: Buffer, ack: boolean): void;
@@ -38,6 +39,8 @@ const MAX_HEADER_BLOCK_BYTES = 64 * 1024;
 const MAX_HEADER_PIECES = 32;
 const PRIORITY_BYTES = 5;
 const SETTING_BYTES = 6;
+const GOAWAY_BYTES = 8;
+const RESPONSE_PSEUDO_NAMES: ReadonlySet<string> = new Set([':status']);
 
 export class Http2Input {
   readonly #events: Http2Events;
@@ -45,15 +48,19 @@ export class Http2Input {
   readonly #maxHeaderListBytes: number;
   readonly #reader = new FrameReader();
   readonly #hpack = new HpackDecoder();
-  #prefaceSeen = 0;
+  readonly #pseudoNames: ReadonlySet<string>;
+  #prefaceSeen: number;
   #settled = false;
   #stopped = false;
   #headerBlock: HeaderBlock | null = null;
 
-  constructor(events: Http2Events, floodLimit: FloodLimit, maxHeaderListBytes: number) {
+  constructor(side: Side, events: Http2Events, floodLimit: FloodLimit, maxHeaderListBytes: number) {
     this.#events = events;
     this.#floodLimit = floodLimit;
     this.#maxHeaderListBytes = maxHeaderListBytes;
+    this.#pseudoNames = side === 'server' ? REQUEST_PSEUDO_NAMES : RESPONSE_PSEUDO_NAMES;
+    // Only clients send the preface.
+    this.#prefaceSeen = side === 'server' ? 0 : PREFACE.length;
   }
 
   /** Emits every frame that `chunk` completes. @throws ConnectionError, after which nothing more may be pushed */
@@ -94,7 +101,7 @@ export class Http2Input {
         break;
       case FrameType.RST_STREAM:
         mustHave(4, body, 'a reset');
-        this.#events.onReset(streamId);
+        this.#events.onReset(streamId, body.readUInt32BE(0) as ErrorCode);
         break;
       case FrameType.SETTINGS:
         this.#onSettings(flags, streamId, body);
@@ -109,10 +116,11 @@ export class Http2Input {
         this.#events.onWindowUpdate(streamId, body.readUInt32BE(0) & 0x7fff_ffff);
         break;
       case FrameType.PUSH_PROMISE:
-        throw protocolError('a client must not push');
+        throw protocolError('push is not allowed');
       case FrameType.GOAWAY:
         if (streamId !== 0) throw protocolError('GOAWAY on a stream');
-        this.#events.onGoAway();
+        if (body.length < GOAWAY_BYTES) throw new ConnectionError(ErrorCode.FRAME_SIZE_ERROR, 'a truncated GOAWAY');
+        this.#events.onGoAway(body.readUInt32BE(0) & 0x7fff_ffff);
         break;
       case FrameType.PRIORITY:
         if (streamId === 0) throw protocolError('a priority on stream 0');
@@ -156,7 +164,7 @@ export class Http2Input {
 
   /** Every block must be decoded, even if it is not used: the next ones refer to its fields. */
   #onBlock(streamId: number, endStream: boolean, block: Buffer): void {
-    const headers = new RequestHeaders(this.#maxHeaderListBytes);
+    const headers = new HeaderList(this.#pseudoNames, this.#maxHeaderListBytes);
     this.#hpack.decode(block, (name, value) => headers.add(name, value));
     this.#events.onHeaders(streamId, headers, endStream);
   }

@@ -1,6 +1,6 @@
 /**
  * Writes the frames of a connection. All frames of one callback and its promises leave in one write, in the same round
- * of the event loop. Data is sent as far as the client's windows and the socket allow; the rest waits in its stream, and
+ * of the event loop. Data is sent as far as the peer's windows and the socket allow; the rest waits in its stream, and
  * streams take turns.
  */
 import type { Duplex } from 'node:stream';
@@ -14,23 +14,26 @@ import {
   FrameType,
   MAX_FRAME_BYTES,
   MAX_WINDOW_BYTES,
+  PREFACE,
+  type Side,
   writeFrameHeader,
   writeUint32,
 } from './http2-frames.js';
 import type { Http2Stream } from './http2-stream.js';
 import { WindowProbe } from './window-probe.js';
 
-/** If the socket has more unsent bytes than this, nothing more is read or written. */
+/** If the socket has more unsent bytes than this, no more data is written, and a server stops reading. */
 const CONGESTED_BYTES = 1024 * 1024;
 /** The HPACK instruction that sets the table's size to 0 (RFC 7541, section 6.3). */
-const EMPTY_TABLE = 0x20;
+const EMPTY_TABLE = Uint8Array.of(0x20);
 
 export class Http2Output {
+  readonly #side: Side;
   readonly #socket: Duplex;
   readonly #buffer = new FrameBuffer();
   readonly #writer = this.#buffer.writer;
   readonly #probe = new WindowProbe((body) => this.ping(body, true));
-  /** Called when the whole answer of a stream is written. */
+  /** Called when the end of a stream is written. */
   readonly #onEnded: (stream: Http2Stream) => void;
   readonly #onWritable: (stream: Http2Stream) => void;
   /** Streams whose data waits for the connection's window or for the socket. */
@@ -39,7 +42,7 @@ export class Http2Output {
   readonly #draining = new Set<Http2Stream>();
   #sendWindow = DEFAULT_WINDOW_BYTES;
   #flushing = false;
-  /** The next header block must tell the client that this server uses no table. */
+  /** The next header block must tell the peer that this side uses no table. */
   #owesTableSize = false;
   #sentTableSize = false;
   /** Set to true when HEADERS or DATA are written. The owner may reset it. */
@@ -47,7 +50,13 @@ export class Http2Output {
   /** Bytes of all streams that wait to be sent. */
   pendingBytes = 0;
 
-  constructor(socket: Duplex, onEnded: (stream: Http2Stream) => void, onWritable: (stream: Http2Stream) => void) {
+  constructor(
+    side: Side,
+    socket: Duplex,
+    onEnded: (stream: Http2Stream) => void,
+    onWritable: (stream: Http2Stream) => void,
+  ) {
+    this.#side = side;
     this.#socket = socket;
     this.#onEnded = onEnded;
     this.#onWritable = onWritable;
@@ -59,7 +68,18 @@ export class Http2Output {
     return this.#socket.writableLength > CONGESTED_BYTES;
   }
 
+  /** A client always reads: if both sides waited for the other to read first, neither would. */
+  get blocksReading(): boolean {
+    return this.#side === 'server' && this.congested;
+  }
+
   // ---- frames of the connection ----
+
+  /** The first bytes of a client; `settings` must follow. */
+  preface(): void {
+    this.#writer.reserve(PREFACE.length);
+    this.#writer.raw(PREFACE);
+  }
 
   settings(list: readonly (readonly [number, number])[]): void {
     this.#frame(6 * list.length, FrameType.SETTINGS, 0, 0);
@@ -107,22 +127,31 @@ export class Http2Output {
     writeUint32(this.#writer, code);
   }
 
-  /** The client has reduced its HPACK table: the next block must begin with the new size (RFC 7541, section 4.2). */
+  /** The peer has reduced its HPACK table: the next block must begin with the new size (RFC 7541, section 4.2). */
   shrinkTable(): void {
     this.#owesTableSize = !this.#sentTableSize;
   }
 
-  // ---- answers ----
+  // ---- frames of streams ----
 
   headers(stream: Http2Stream, block: Uint8Array, end: boolean): void {
-    const flags = Flag.END_HEADERS | (end ? Flag.END_STREAM : 0);
-    this.#frame(block.length + (this.#owesTableSize ? 1 : 0), FrameType.HEADERS, flags, stream.id);
+    let rest = block;
     if (this.#owesTableSize) {
       this.#owesTableSize = false;
       this.#sentTableSize = true;
-      this.#writer.byte(EMPTY_TABLE);
+      rest = Buffer.concat([EMPTY_TABLE, block]);
     }
-    this.#writer.raw(block);
+    let type: number = FrameType.HEADERS;
+    let flags = end ? Flag.END_STREAM : 0;
+    while (rest.length > MAX_FRAME_BYTES) {
+      this.#frame(MAX_FRAME_BYTES, type, flags, stream.id);
+      this.#writer.raw(rest.subarray(0, MAX_FRAME_BYTES));
+      rest = rest.subarray(MAX_FRAME_BYTES);
+      type = FrameType.CONTINUATION;
+      flags = 0;
+    }
+    this.#frame(rest.length, type, flags | Flag.END_HEADERS, stream.id);
+    this.#writer.raw(rest);
   }
 
   whole<T extends object>(
@@ -188,10 +217,11 @@ export class Http2Output {
     if (stream.endBlock === null) return;
     if (stream.endBlock.length > 0) this.headers(stream, stream.endBlock, true);
     else this.#frame(0, FrameType.DATA, Flag.END_STREAM, stream.id);
+    stream.endBlock = null;
     this.#onEnded(stream);
   }
 
-  /** The client has increased the window of the connection. */
+  /** The peer has increased the window of the connection. */
   widen(bytes: number): void {
     this.#sendWindow += bytes;
     if (this.#sendWindow > MAX_WINDOW_BYTES)
@@ -239,7 +269,7 @@ export class Http2Output {
     this.#probe.sent(bytes.length);
     this.answered = true;
     // Large answers are split into several writes.
-    if (this.#buffer.isFull) this.flush();
+    this.flushIfFull();
     this.#flushSoon();
   }
 
@@ -262,10 +292,14 @@ export class Http2Output {
     this.flush();
   };
 
+  flushIfFull(): void {
+    if (this.#buffer.isFull) this.flush();
+  }
+
   flush(): void {
     if (this.#buffer.isEmpty) return;
     this.#buffer.writeTo(this.#socket);
-    if (this.congested && !this.#socket.writableEnded) this.#socket.pause();
+    if (this.blocksReading && !this.#socket.writableEnded) this.#socket.pause();
     // In the next round: a client that reads at once would otherwise keep the event loop with one long answer.
     if (this.#draining.size > 0) setImmediate(this.#notifyLater);
   }

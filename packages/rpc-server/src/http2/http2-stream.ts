@@ -1,20 +1,20 @@
 /**
- * One stream of a connection: one request and its answer. Data is sent as far as the client's windows allow, and waits
- * here otherwise. Received data is passed on at once; the client gets new window when the listener can take more.
+ * One stream of a connection: one request and its answer. Data is sent as far as the peer's windows allow, and waits
+ * here otherwise. Received data is passed on at once; the peer gets new window when the listener can take more.
  */
 import type { MessageType } from '@understudy/protocol';
-import type { Http2Connection } from './http2-connection.js';
+import type { Http2Endpoint } from './http2-endpoint.js';
 import { ErrorCode } from './http2-errors.js';
 
 export interface StreamListener {
   /** A piece of the body: a view, which is not changed later. Also called while reading is paused, up to the window. */
   onData(chunk: Buffer): void;
-  /** The request is complete. */
+  /** The peer has sent everything. */
   onEnd(): void;
   /** The data that waited has been sent: there is room for more. */
   onWritable(): void;
-  /** The stream is closed, for whatever reason: nothing can be received or sent. Called once. */
-  onClose(): void;
+  /** Nothing more can be received or sent. Called once, with the code of the reset, or NO_ERROR without one. */
+  onClose(code: ErrorCode): void;
 }
 
 const NOBODY: StreamListener = { onData() {}, onEnd() {}, onWritable() {}, onClose() {} };
@@ -26,21 +26,21 @@ export class Http2Stream {
   readonly id: number;
   listener: StreamListener = NOBODY;
   headersSent = false;
-  /** The request is complete. */
+  /** The peer has sent everything. */
   remoteEnded = false;
-  /** The answer is complete; a part of it may still wait to be sent. */
+  /** This side has ended; some data may still wait to be sent. */
   localEnded = false;
   closed = false;
-  readonly #connection: Http2Connection;
+  readonly #connection: Http2Endpoint;
 
   // ---- for the connection ----
-  /** Bytes that the client still accepts; may be below 0 after it has reduced its window. */
+  /** Bytes that the peer still accepts; may be below 0 after it has reduced its window. */
   sendWindow: number;
-  /** Bytes that the client may still send. */
+  /** Bytes that the peer may still send. */
   receiveWindow: number;
   /** Bytes of the body that are still to come; null without a content-length. */
   awaitedBytes: number | null;
-  /** Bytes received for which the client has no new window yet. */
+  /** Bytes received for which the peer has no new window yet. */
   owedBytes = 0;
   readingPaused = false;
   /** Pieces of data. Those before `head` have been sent, and `headSent` bytes of the one at `head`. */
@@ -53,7 +53,7 @@ export class Http2Stream {
   wantsDrain = false;
 
   constructor(
-    connection: Http2Connection,
+    connection: Http2Endpoint,
     id: number,
     sendWindow: number,
     receiveWindow: number,
@@ -66,7 +66,7 @@ export class Http2Stream {
     this.awaitedBytes = contentLength;
   }
 
-  /** Sends the headers; with `end`, they are the whole answer. */
+  /** Sends the headers; with `end`, nothing follows them. */
   sendHeaders(block: Uint8Array, end = false): void {
     if (this.closed || this.localEnded) return;
     this.headersSent = true;
@@ -87,7 +87,7 @@ export class Http2Stream {
     return hasRoom;
   }
 
-  /** Ends the answer, after the data that waits. */
+  /** Ends this side, after the data that waits. */
   end(trailers: Uint8Array | null = null): void {
     if (this.closed || this.localEnded) return;
     this.localEnded = true;
@@ -121,7 +121,7 @@ export class Http2Stream {
     if (!this.closed) this.#connection.reset(this, code);
   }
 
-  /** The client gets no new window until `resumeReading`. */
+  /** The peer gets no new window until `resumeReading`. */
   pauseReading(): void {
     this.readingPaused = true;
   }

@@ -1,95 +1,19 @@
 /**
- * The headers of a request, checked by RFC 9113, section 8, and limited in size. The authority may have any value: etcd
+ * The headers of a request, as RFC 9113, section 8.3.1, requires them. The authority may have any value: etcd
  * clients send URLs and lists in it, which stricter servers refuse.
  */
-import { FIELD_OVERHEAD_BYTES } from './hpack-decoder.js';
+import type { HeaderList } from './header-list.js';
 
 export type HeaderMap = Readonly<Record<string, string | undefined>>;
 
-const PSEUDO: ReadonlySet<string> = new Set([':method', ':scheme', ':path', ':authority']);
-const CONNECTION_HEADERS: ReadonlySet<string> = new Set([
-  'connection',
-  'proxy-connection',
-  'keep-alive',
-  'transfer-encoding',
-  'upgrade',
-]);
-const NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/;
-const BAD_VALUE = /[\0\r\n]/;
-/** Names that have passed the check; clients use few different ones. */
-const goodNames = new Set<string>();
-const MAX_GOOD_NAMES = 1000;
+export const REQUEST_PSEUDO_NAMES: ReadonlySet<string> = new Set([':method', ':scheme', ':path', ':authority']);
 
-export class RequestHeaders {
-  readonly map: Record<string, string | undefined> = Object.create(null);
-  readonly #maxBytes: number;
-  #bytes = 0;
-  #pseudo = false;
-  #regular = false;
-  /** What is wrong with the headers; null if nothing is. */
-  malformed: string | null = null;
-
-  constructor(maxBytes: number) {
-    this.#maxBytes = maxBytes;
-  }
-
-  get tooLarge(): boolean {
-    return this.#bytes > this.#maxBytes;
-  }
-
-  add(name: string, value: string): void {
-    this.#bytes += name.length + value.length + FIELD_OVERHEAD_BYTES;
-    if (this.tooLarge || this.malformed !== null) return;
-    if (name.charCodeAt(0) === 0x3a) this.#addPseudo(name, value);
-    else this.#addRegular(name, value);
-  }
-
-  /** The announced length of the body; null if there is none. */
-  get contentLength(): number | null {
-    const text = this.map['content-length'];
-    return text === undefined ? null : Number(text);
-  }
-
-  /** True if these are the trailers of a request, and not its headers. */
-  get isTrailers(): boolean {
-    return !this.#pseudo && this.malformed === null;
-  }
-
-  /** To be called when all headers of a request have been added. */
-  check(): void {
-    if (this.malformed !== null || this.tooLarge) return;
-    const length = this.map['content-length'];
-    if (this.map[':method'] === undefined) this.malformed = 'no :method';
-    else if (this.map[':scheme'] === undefined) this.malformed = 'no :scheme';
-    else if (length !== undefined && !/^\d{1,15}$/.test(length)) this.malformed = 'a bad content-length';
-    else if (!this.map[':path']?.startsWith('/') && this.map[':path'] !== '*') this.malformed = 'no :path';
-  }
-
-  #addPseudo(name: string, value: string): void {
-    this.#pseudo = true;
-    if (this.#regular) this.malformed = `${name} after other fields`;
-    else if (!PSEUDO.has(name)) this.malformed = 'an unknown pseudo-header';
-    else if (this.map[name] !== undefined) this.malformed = `${name} twice`;
-    else if (BAD_VALUE.test(value)) this.malformed = `a control character in ${name}`;
-    else this.map[name] = value;
-  }
-
-  #addRegular(name: string, value: string): void {
-    this.#regular = true;
-    if (!isGoodName(name)) this.malformed = 'a bad name of a field';
-    else if (BAD_VALUE.test(value)) this.malformed = `a control character in ${name}`;
-    else if (CONNECTION_HEADERS.has(name) || (name === 'te' && value !== 'trailers'))
-      this.malformed = `a field ${name}`;
-    else {
-      const before = this.map[name];
-      this.map[name] = before === undefined ? value : `${before}, ${value}`;
-    }
-  }
-}
-
-function isGoodName(name: string): boolean {
-  if (goodNames.has(name)) return true;
-  if (!NAME.test(name)) return false;
-  if (goodNames.size < MAX_GOOD_NAMES && name.length < 100) goodNames.add(name);
-  return true;
+/** A list that is too large is incomplete, so no field counts as missing from it. */
+export function isMalformedRequest({ map, malformed, tooLarge }: HeaderList): boolean {
+  if (malformed !== null) return true;
+  if (tooLarge) return false;
+  const { ':method': method, ':scheme': scheme, ':path': path, 'content-length': length } = map;
+  if (method === undefined || scheme === undefined) return true;
+  if (length !== undefined && !/^\d{1,15}$/.test(length)) return true;
+  return !path?.startsWith('/') && path !== '*';
 }

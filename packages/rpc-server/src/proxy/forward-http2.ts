@@ -4,23 +4,23 @@
  * member accepts a connection, they fail with UNAVAILABLE, and clients try another endpoint.
  *
  * The client's side uses `Http2Connection`, as on a member, since Node's server refuses the authorities that etcd
- * clients send. The member's side uses Node's client: `Http2Connection` is only a server. That costs more CPU per call,
- * but a standby has nothing else to do.
+ * clients send. The member's side uses `Http2Client`.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { StatusCode } from '@understudy/protocol';
 import { trailersOf, trailersOnly } from '../grpc/grpc-answer.js';
 import { isGrpcContentType } from '../grpc/grpc-request.js';
-import { FORWARDED_HEADER, wasForwarded } from '../http/forwarded.js';
+import { wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { encodeFields } from '../http2/hpack-encoder.js';
 import { serveHttpStream } from '../http2/http-stream.js';
+import type { Http2Client } from '../http2/http2-client.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../http2/http2-connection.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { closeWhenIdle, dialFirst, type MemberSession } from './dial-member.js';
+import { dialFirst } from './dial-member.js';
 import { ForwardedStream } from './forwarded-stream.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
 
@@ -80,9 +80,9 @@ export class Http2Forwarding {
 interface Upstream {
   /** The member that was tried first. */
   readonly preferred: URL;
-  readonly dialled: Promise<MemberSession | null>;
+  readonly dialled: Promise<Http2Client | null>;
   /** Undefined during the dial; null if no member answered. */
-  member?: MemberSession | null;
+  member?: Http2Client | null;
 }
 
 /** One connection of a client, with one connection to a member for all new calls. */
@@ -113,7 +113,7 @@ class ForwardedClient implements Http2Host {
     const { routes, servesDirectly } = this.#deps;
     this.#hasSentToken ||= (headers['token'] ?? headers['authorization']) !== undefined;
     if (!this.#hasSentToken && this.#reconnectGrace === undefined && servesDirectly?.()) this.#askToReconnect();
-    if (routes?.has(headers[':path'] ?? '') && !isGrpcContentType(headers['content-type'])) {
+    if (!isGrpcContentType(headers['content-type']) && routes?.has(headers[':path'] ?? '')) {
       serveHttpStream(stream, headers, (request, response) => routes.handle(request, response));
       return;
     }
@@ -123,12 +123,12 @@ class ForwardedClient implements Http2Host {
       this.#refuse(stream, headers).catch(this.#deps.onDefect);
       return;
     }
-    const marked = { ...headers, [FORWARDED_HEADER]: markOf(this.#deps) };
-    const forwarded = new ForwardedStream(stream, marked, (text) => unavailable(stream, headers, text));
-    stream.listener = forwarded;
+    const forwarded = new ForwardedStream(stream, headers, markOf(this.#deps), (text) =>
+      unavailable(stream, headers, text),
+    );
     const known = this.#upstream;
     const { member, dialled } = known !== null && this.#isCurrent(known, first) ? known : this.#dial(first, targets);
-    const begin = (to: MemberSession | null): void => {
+    const begin = (to: Http2Client | null): void => {
       if (to === null) forwarded.fail(whyNotForwarded(this.#deps));
       else forwarded.begin(to);
     };
@@ -141,7 +141,7 @@ class ForwardedClient implements Http2Host {
   onClose(): void {
     this.#gone = true;
     clearTimeout(this.#reconnectGrace);
-    this.#upstream?.member?.session.destroy();
+    this.#upstream?.member?.destroy();
     this.#onGone();
   }
 
@@ -157,17 +157,17 @@ class ForwardedClient implements Http2Host {
 
   /** Whether new calls still go this way. They do not if another member is to be tried first now, usually a new leader. */
   #isCurrent({ preferred, member }: Upstream, first: URL): boolean {
-    if (member === null || member?.session.closed || member?.session.destroyed) return false;
-    return first.origin === preferred.origin || first.origin === member?.target.origin;
+    if (member === null || member?.acceptsRequests === false) return false;
+    return first === preferred || first.origin === preferred.origin || first.origin === member?.target.origin;
   }
 
   /** Open calls, and those that wait for the former dial, stay with the former member until they end. */
   #dial(preferred: URL, targets: readonly URL[]): Upstream {
-    void this.#upstream?.dialled.then((former) => former !== null && closeWhenIdle(former.session));
+    void this.#upstream?.dialled.then((former) => former?.closeWhenIdle());
     const upstream: Upstream = { preferred, dialled: dialFirst(targets, this.#deps.tls, this.#deps) };
     void upstream.dialled.then((member) => {
       upstream.member = member;
-      if (this.#gone) member?.session.destroy();
+      if (this.#gone) member?.destroy();
     });
     this.#upstream = upstream;
     return upstream;

@@ -2,55 +2,45 @@
  * Connects one HTTP/2 stream of a client to a stream to a member: headers, body and trailers are forwarded in both
  * directions, and when one stream ends, so does the other. Neither side is read faster than the other accepts data.
  */
-import {
-  type ClientHttp2Session,
-  type ClientHttp2Stream,
-  constants,
-  type IncomingHttpHeaders,
-  type OutgoingHttpHeaders,
-} from 'node:http2';
-import { encodeFields, type Fields } from '../http2/hpack-encoder.js';
-import type { ErrorCode } from '../http2/http2-errors.js';
-import type { Http2Stream, StreamListener } from '../http2/http2-stream.js';
+import { FORWARDED_HEADER } from '../http/forwarded.js';
+import { encodeFields } from '../http2/hpack-encoder.js';
+import type { ClientRequest, FieldSink, Http2Client } from '../http2/http2-client.js';
+import { ErrorCode } from '../http2/http2-errors.js';
+import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
-import type { MemberSession } from './dial-member.js';
 
-export class ForwardedStream implements StreamListener {
+export class ForwardedStream implements ClientRequest {
   readonly #stream: Http2Stream;
   readonly #headers: HeaderMap;
+  /** The value of `FORWARDED_HEADER`. */
+  readonly #mark: string;
   /** Ends the answer with UNAVAILABLE, also if the member has sent a part of it. */
   readonly #refuse: (text: string) => void;
-  #call: ClientHttp2Stream | null = null;
+  #member: Http2Client | null = null;
+  #call: Http2Stream | null = null;
   /** The body until there is a call to the member; the client's window limits it. */
   #waiting: Buffer[] = [];
-  #requestEnded = false;
-  #answerEnded = false;
-  #trailers: IncomingHttpHeaders | null = null;
 
-  constructor(stream: Http2Stream, headers: HeaderMap, refuse: (text: string) => void) {
+  /** Sets the listener of `stream`. */
+  constructor(stream: Http2Stream, headers: HeaderMap, mark: string, refuse: (text: string) => void) {
     this.#stream = stream;
     this.#headers = headers;
+    this.#mark = mark;
     this.#refuse = refuse;
     stream.pauseReading();
+    stream.listener = {
+      onData: (chunk) => this.#send(chunk),
+      onEnd: () => this.#call?.end(),
+      onWritable: () => this.#call?.resumeReading(),
+      onClose: () => this.#cancel(),
+    };
   }
 
-  begin({ session, target }: MemberSession): void {
+  begin(member: Http2Client): void {
     if (this.#stream.closed) return;
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    const endStream = this.#requestEnded && waiting.length === 0;
-    let call: ClientHttp2Stream;
-    try {
-      call = session.request(onwardHeaders(this.#headers, target), { endStream });
-    } catch (error) {
-      this.#refuse(`the member at ${target.host} was not asked: ${(error as Error).message}`);
-      return;
-    }
-    this.#call = call;
-    this.#listen(call, session, target);
-    for (const chunk of waiting) call.write(chunk);
-    if (this.#requestEnded && !endStream) call.end();
-    if (!call.writableNeedDrain) this.#stream.resumeReading();
+    this.#member = member;
+    if (member.acceptsRequests) member.request(this);
+    else this.#refuse(`the member at ${member.target.host} was not asked: the connection is closing`);
   }
 
   /** To be called if no member accepts a connection. */
@@ -58,74 +48,75 @@ export class ForwardedStream implements StreamListener {
     if (!this.#stream.closed) this.#refuse(text);
   }
 
-  // ---- events of the client's stream ----
+  // ---- the request ----
 
-  onData(chunk: Buffer): void {
-    if (this.#call === null) this.#waiting.push(chunk);
-    else if (!this.#call.write(chunk)) this.#stream.pauseReading();
+  get method(): string {
+    return this.#headers[':method'] ?? 'GET';
   }
 
-  onEnd(): void {
-    this.#requestEnded = true;
-    this.#call?.end();
+  get path(): string {
+    return this.#headers[':path'] ?? '/';
+  }
+
+  get hasBody(): boolean {
+    return !this.#stream.remoteEnded || this.#waiting.length > 0;
+  }
+
+  writeFields(block: FieldSink): void {
+    for (const name in this.#headers) {
+      // The origin was checked here, and the host is the standby's.
+      if (name.startsWith(':') || name === 'origin' || name === 'host') continue;
+      block.add(name, this.#headers[name] ?? '');
+    }
+    block.add(FORWARDED_HEADER, this.#mark);
+  }
+
+  onOpen(call: Http2Stream): void {
+    this.#call = call;
+    let hasRoom = true;
+    for (const chunk of this.#waiting) hasRoom = call.sendData(chunk);
+    this.#waiting = [];
+    if (this.#stream.remoteEnded) call.end();
+    else if (hasRoom) this.#stream.resumeReading();
   }
 
   onWritable(): void {
-    this.#call?.resume();
+    this.#stream.resumeReading();
   }
 
-  onClose(): void {
+  #send(chunk: Buffer): void {
+    if (this.#call === null) this.#waiting.push(chunk);
+    else if (!this.#call.sendData(chunk)) this.#stream.pauseReading();
+  }
+
+  #cancel(): void {
     this.#waiting = [];
-    if (this.#call !== null && !this.#call.closed) this.#call.close(constants.NGHTTP2_CANCEL);
+    if (this.#call === null) this.#member?.withdraw(this);
+    else this.#call.reset();
   }
 
-  // ---- events of the member's stream ----
+  // ---- the member's answer ----
 
-  #listen(call: ClientHttp2Stream, session: ClientHttp2Session, target: URL): void {
+  onHeaders(headers: HeaderMap, endStream: boolean): void {
+    if (this.#stream.headersSent) this.#stream.end(encodeFields(headers));
+    else this.#stream.sendHeaders(encodeFields(headers), endStream);
+  }
+
+  onData(chunk: Buffer): void {
+    if (!this.#stream.sendData(chunk)) this.#call?.pauseReading();
+  }
+
+  onEnd(): void {
+    this.#stream.end();
+  }
+
+  onClose(code: ErrorCode): void {
     const stream = this.#stream;
-    call.on('response', (answer, flags) => {
-      const last = (flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0;
-      this.#answerEnded = last;
-      stream.sendHeaders(encodeFields(fieldsOf(answer)), last);
-    });
-    call.on('data', (chunk: Buffer) => {
-      if (!stream.sendData(chunk)) call.pause();
-    });
-    call.on('trailers', (trailers) => {
-      this.#trailers = trailers;
-    });
-    call.on('end', () => {
-      // 'end' is also emitted for a stream that was reset.
-      if (this.#answerEnded || call.rstCode !== constants.NGHTTP2_NO_ERROR || !stream.headersSent) return;
-      this.#answerEnded = true;
-      stream.end(this.#trailers === null ? null : encodeFields(fieldsOf(this.#trailers)));
-    });
-    call.on('drain', () => stream.resumeReading());
-    // An error is followed by 'close', which ends the client's stream.
-    call.on('error', () => undefined);
-    call.on('close', () => {
-      if (stream.closed || this.#answerEnded) return;
-      // A member that stops refuses the calls that cross its GOAWAY. Clients of gRPC repeat such a call by themselves.
-      const isRefused = call.rstCode === constants.NGHTTP2_REFUSED_STREAM && !stream.headersSent;
-      // Clients of etcd open a watch again after UNAVAILABLE, but not after a stream was reset with CANCEL.
-      if (!isRefused && (!stream.headersSent || session.destroyed))
-        this.fail(`the member at ${target.host} does not answer`);
-      else stream.reset((call.rstCode || constants.NGHTTP2_CANCEL) as ErrorCode);
-    });
+    if (stream.closed || stream.localEnded) return;
+    // A member that stops refuses the calls that cross its GOAWAY. Clients of gRPC repeat such a call by themselves.
+    const forwardsReset = stream.headersSent ? code !== ErrorCode.NO_ERROR : code === ErrorCode.REFUSED_STREAM;
+    if (forwardsReset) stream.reset(code);
+    // Clients of etcd open a watch again after UNAVAILABLE, but not after a stream was reset with CANCEL.
+    else this.#refuse(`the member at ${this.#member?.target.host} does not answer`);
   }
-}
-
-function onwardHeaders(headers: HeaderMap, target: URL): OutgoingHttpHeaders {
-  const { origin: _checkedHere, host: _ofStandby, ...kept } = headers;
-  return {
-    ...kept,
-    ':authority': target.host,
-    ':scheme': target.protocol.slice(0, -1),
-  };
-}
-
-function fieldsOf(headers: IncomingHttpHeaders): Fields {
-  return Object.fromEntries(
-    Object.entries(headers).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])),
-  );
 }

@@ -1,7 +1,7 @@
 /** Asks who is at the other end of a new connection, on that same connection, before it carries anything of a client. */
-import type { ClientHttp2Session } from 'node:http2';
 import type { Socket } from 'node:net';
 import { FORWARDED_HEADER, IDENTITY_HEADER, IDENTITY_PATH } from '../http/forwarded.js';
+import type { Http2Client } from '../http2/http2-client.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialSocket, type ForwardOptions } from './member-socket.js';
 import type { Dialling } from './staggered-dial.js';
@@ -77,32 +77,39 @@ function askIdentity(socket: Socket, target: URL, onHead: (head: string) => unkn
   socket.write(`HEAD ${IDENTITY_PATH} HTTP/1.1\r\nhost: ${target.host}\r\n${FORWARDED_HEADER}: 1\r\n\r\n`);
 }
 
-/** Takes a new session. Calls `onVerified`, or destroys the session. */
+/** Takes a new connection. Calls `onVerified`, or destroys the connection. */
 export function verifyHttp2(
-  session: ClientHttp2Session,
+  client: Http2Client,
   target: URL,
   { verify }: ForwardOptions,
   onVerified: () => void,
 ): void {
   if (verify === undefined) {
-    session.once('remoteSettings', onVerified);
+    void client.greeted.then(onVerified);
     return;
   }
   let identity: string | undefined;
-  const request = session.request({ ':path': IDENTITY_PATH, [FORWARDED_HEADER]: '1' });
-  request.on('response', (headers) => {
-    identity = headers[IDENTITY_HEADER]?.toString();
-  });
-  // An error is followed by 'close'.
-  request.on('error', () => undefined).resume();
-  request.on('close', () => {
-    if (session.closed || session.destroyed) session.destroy();
-    else void settle(session, verify(target, identity), onVerified);
+  client.request({
+    method: 'GET',
+    path: IDENTITY_PATH,
+    hasBody: false,
+    writeFields: (block) => block.add(FORWARDED_HEADER, '1'),
+    onOpen() {},
+    onHeaders(headers) {
+      identity ??= headers[IDENTITY_HEADER];
+    },
+    onData() {},
+    onEnd() {},
+    onWritable() {},
+    onClose() {
+      if (client.acceptsRequests) void settle(client, verify(target, identity), onVerified);
+      else client.destroy();
+    },
   });
 }
 
 async function settle(
-  connection: Socket | ClientHttp2Session,
+  connection: Socket | Http2Client,
   verdict: Promise<boolean>,
   onVerified: () => void,
 ): Promise<void> {

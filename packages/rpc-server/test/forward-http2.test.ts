@@ -1,0 +1,82 @@
+import { once } from 'node:events';
+import { createServer as createHttp2Server, type ServerHttp2Stream, type ServerOptions } from 'node:http2';
+import { type AddressInfo, createServer, type Server } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import type { HostGuard } from '../src/http/host-guard.js';
+import { Http2Forwarding } from '../src/index.js';
+import { answerOf, connectHttp2, openCall } from './raw-http2.js';
+
+async function listen(server: Server): Promise<string> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Node's client and server, with the forwarder between them. */
+async function forwarded(options: ServerOptions = {}) {
+  const member = createHttp2Server(options);
+  const target = new URL(await listen(member));
+  const forwarding = new Http2Forwarding({
+    // Only requests with an origin use it.
+    guard: {} as HostGuard,
+    targets: () => [target],
+    tls: undefined,
+    verify: async () => true,
+    refusal: () => ({ text: 'refused', redirect: null }),
+    onDefect: (error) => expect.soft(error).toBeUndefined(),
+  });
+  member.on('stream', (stream, headers) => {
+    stream.on('error', () => undefined);
+    if (headers[':path'] === '/version') stream.resume().respond({}, { endStream: true });
+    else member.emit('call', stream, headers);
+  });
+  const session = connectHttp2(await listen(createServer({ noDelay: true }, (socket) => forwarding.accept(socket))));
+  onTestFinished(() => session.destroy());
+  return {
+    async open(path = '/call', headers = {}) {
+      const near = openCall(session, { path }, headers);
+      const [far, received] = (await once(member, 'call')) as [ServerHttp2Stream, object];
+      return { near, far, received };
+    },
+    roundTrip: () => answerOf(openCall(session, { path: '/version' }).end()),
+  };
+}
+
+it.each([4096, 100, 0])('headers arrive unchanged at a member with a table of %i bytes', async (headerTableSize) => {
+  const { open } = await forwarded({ settings: { headerTableSize } });
+  for (let call = 0; call < 150; call += 1) {
+    const headers = { ':path': `/${call % 100}`, token: `t${call % 2}`, 7: 'é'.repeat(2 * call + 1) };
+    const { near, received } = await open(headers[':path'], headers);
+    expect(received).toMatchObject(headers);
+    near.close();
+  }
+});
+
+it('an interim response is skipped, and headers may be longer than a frame', async () => {
+  const { near, far } = await (await forwarded()).open();
+  const long = 'x'.repeat(40_000);
+  far.additionalHeaders({ ':status': 103 });
+  far.respond({ long }, { endStream: true });
+  expect((await answerOf(near.end())).headers).toMatchObject({ ':status': 200, long });
+});
+
+it.each(['client', 'member'])('a %s that does not read stops the sender, but no other call', async (slow) => {
+  const { open, roundTrip } = await forwarded();
+  const { near, far } = await open();
+  far.respond();
+  const [sender, receiver] = slow === 'client' ? [far, near.end()] : [near, far];
+  const body = Buffer.alloc(512 * 1024, 'abcdefg');
+  sender.end(body);
+  for (let trip = 0; trip < 40; trip += 1) await roundTrip();
+  expect(sender.writableLength).toBe(body.length);
+  expect(body.equals(await buffer(receiver))).toBe(true);
+});
+
+it('an echo may be longer than all windows', async () => {
+  const { near, far } = await (await forwarded()).open();
+  far.respond();
+  far.pipe(far);
+  const body = Buffer.alloc(5 * 1024 * 1024, 'abcdefg');
+  expect(body.equals(await buffer(near.end(body)))).toBe(true);
+});
