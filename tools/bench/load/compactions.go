@@ -2,7 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 )
 
 // compactRegularly drops history as Kubernetes' API server does: each time, up to the revision of the time before. The
@@ -15,6 +18,9 @@ func compactRegularly(shape Shape) {
 		check(err)
 		time.Sleep(wait)
 		_, err = client.Compact(context.Background(), answer.Header.Revision)
-		check(err)
+		// A short interval may pass without a write.
+		if !errors.Is(err, rpctypes.ErrCompacted) {
+			check(err)
+		}
 	}
 }
