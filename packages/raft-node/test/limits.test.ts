@@ -32,6 +32,8 @@ class SlowMachine extends ListMachine {
 
 async function start(ids: readonly number[], options: Options) {
   const hub = new MemoryHub({ defer });
+  const warn = vi.fn();
+  const logger = { debug: vi.fn(), info: vi.fn(), warn, error: vi.fn() };
   const starts = ids.map(async (id) => {
     const machine = new SlowMachine(new ListDisk(), defer);
     const transport = hub.transport(id);
@@ -39,7 +41,7 @@ async function start(ids: readonly number[], options: Options) {
     // The election timeouts differ, so that the first election has a winner.
     const random = (max: number): number => Math.floor((max * id) / 10);
     const node = await RaftNode.start(
-      { log: new MemoryLog(new MemoryDisk(), { defer }), transport, stateMachine: machine, clock, random },
+      { log: new MemoryLog(new MemoryDisk(), { defer }), transport, stateMachine: machine, clock, random, logger },
       { id, bootstrap: { members: ids.map((id) => ({ id })) }, heartbeatIntervalMs: 10, ...options },
     );
     node.setPeerAddresses(ids.map((id) => ({ id, urls: [] })));
@@ -49,7 +51,7 @@ async function start(ids: readonly number[], options: Options) {
   const members = await Promise.all(starts);
   const leader = members.find(({ node }) => node.isLeader);
   if (leader === undefined) throw new Error('no leader was elected');
-  return { ...leader, peer: leader.node.id === 1 ? 2 : 1 };
+  return { ...leader, members, warn, peer: leader.node.id === 1 ? 2 : 1 };
 }
 
 /** Expects that `promise` settles after `ms`, give or take a few ticks; returns its error, or its value. */
@@ -101,6 +103,24 @@ test('stop waits drainTimeoutMs for a proposal that cannot commit', async () => 
   const proposal = node.propose(BODY).catch((error) => error);
   expect(await endAfter(300, node.stop({ handOver: false }))).toBeUndefined();
   expect(await proposal).toMatchObject({ code: 'stopped', outcome: 'unknown' });
+});
+
+test('a leader whose voters stop with it neither waits for a successor nor warns', async () => {
+  const { node, members, warn } = await start([1, 2, 3], {});
+  const stopped = vi.fn();
+  void node.stop({ handOver: true }).then(stopped);
+  for (const other of members) if (other.node !== node) void other.transport.stop();
+  await vi.advanceTimersByTimeAsync(50);
+  expect(stopped).toHaveBeenCalled();
+  expect(warn).not.toHaveBeenCalled();
+});
+
+test('a stopping leader warns if a connected voter does not take over', async () => {
+  const { node, transport, warn } = await start([1, 2], { drainTimeoutMs: 300 });
+  vi.spyOn(transport, 'send').mockReturnValue('sent');
+  void node.stop({ handOver: true });
+  await vi.advanceTimersByTimeAsync(400);
+  expect(warn).toHaveBeenCalledWith('leadership was not handed over', expect.anything());
 });
 
 test('a turn applies as many commands as fit into applyTurnBytes', async () => {

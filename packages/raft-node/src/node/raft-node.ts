@@ -92,6 +92,9 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   readonly #core: NodeCore<Result, Local>;
   readonly #ticker: Ticker;
   // The last `leader-change` named this member.
+  /** Ends the handover of a stopping leader; null before it begins. */
+  #handover: AbortController | null = null;
+  #hadLeader = false;
   #announcedLeading = false;
   #stopped: Promise<void> | null = null;
 
@@ -316,7 +319,10 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       onFrame: (from, _lane, frame) => core.frameReceived(from, frame),
       onSnapshot: (from, header, chunks) => this.#receiveSnapshot(from, header, chunks),
       onConnected: (peer, lane) => core.peerConnected(peer, lane),
-      onDisconnected: (peer, lane) => core.peerDisconnected(peer, lane),
+      onDisconnected: (peer, lane) => {
+        core.peerDisconnected(peer, lane);
+        if (this.#handover !== null && this.#isAlone()) this.#handover.abort();
+      },
       onPeerDead: (peer) => core.peerDead(peer),
       onFatal: (error) => core.transportFailed(error),
     });
@@ -349,7 +355,9 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       },
       // Events are emitted after the turn, so a listener can neither disturb it nor be called during it.
       leaderChanged: (change) => {
-        logger?.info('leader changed', { ...change });
+        if (change.leader !== 0) logger?.info('leader changed', { ...change });
+        else if (this.#hadLeader) logger?.info('leader lost', { term: change.term, state: change.state });
+        this.#hadLeader = change.leader !== 0;
         this.#announce(change);
       },
       confChanged: (change) => queueMicrotask(() => this.emit('conf-change', change)),
@@ -413,12 +421,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   async #stop(handOver: boolean): Promise<void> {
     const { log, stateMachine, transport } = this.#deps;
     const { drainTimeoutMs } = this.#options;
-    if (handOver && this.isLeader && drainTimeoutMs > 0) {
-      // The member stops even if there is no successor.
-      await this.transferLeadership('any', { timeoutMs: drainTimeoutMs }).catch((error: unknown) =>
-        this.#deps.logger?.warn('leadership was not handed over', { error: asError(error) }),
-      );
-    }
+    if (handOver && this.isLeader && drainTimeoutMs > 0) await this.#handOver(drainTimeoutMs);
     await this.#drain(drainTimeoutMs);
     this.#core.refuseNew();
     // After a failure nothing more can be flushed.
@@ -434,6 +437,24 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       promisify(log.close).call(log),
     ]);
     for (const outcome of closed) if (outcome.status === 'rejected') throw outcome.reason;
+  }
+
+  /** Never rejects: the member stops even without a successor. When a whole cluster stops, there is none to wait for. */
+  async #handOver(timeoutMs: number): Promise<void> {
+    const { logger } = this.#deps;
+    this.#handover = new AbortController();
+    if (this.#isAlone()) this.#handover.abort();
+    const { signal } = this.#handover;
+    await this.transferLeadership('any', { timeoutMs, signal }).catch((error: unknown) => {
+      if (signal.aborted) logger?.info('no other voter is connected to take over leadership', {});
+      else logger?.warn('leadership was not handed over', { error: asError(error) });
+    });
+  }
+
+  #isAlone(): boolean {
+    return this.confState.voters.every(
+      (id) => id === this.id || this.#deps.transport.peerStatus(id)?.connected === false,
+    );
   }
 
   async #drain(timeoutMs: number): Promise<void> {
