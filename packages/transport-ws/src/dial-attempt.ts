@@ -21,12 +21,17 @@ export type DialResult =
   /** `gone`: no process listens at any URL. */
   | { readonly kind: 'failed'; readonly gone: boolean; readonly error: unknown };
 
+const STATUS_MEANINGS: Readonly<Record<number, string>> = {
+  404: 'a process answers there, but not as a member: it may have lost its data, or the URL is wrong',
+  503: 'a process answers there, but is not ready',
+};
+
 /** An HTTP server has answered, but not with an upgrade. */
 export class UnexpectedResponse extends Error {
   readonly httpStatus: number;
 
   constructor(httpStatus: number) {
-    super(`Unexpected server response: ${httpStatus}`);
+    super(`${STATUS_MEANINGS[httpStatus] ?? 'the WebSocket upgrade was refused'} (HTTP ${httpStatus})`);
     this.httpStatus = httpStatus;
   }
 }

@@ -83,7 +83,9 @@ test('an HTTP answer is logged with its status, and its connection is closed', a
   const { one, lines } = await talkative(1, { options: { faultAfterMs: 0 } });
   one.transport.setPeers([{ id: 2, urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] }]);
   await closed;
-  expect(lines).toMatchObject([{ peer: 2, httpStatus: 503 }]);
+  expect(lines).toMatchObject([
+    { peer: 2, httpStatus: 503, cause: 'a process answers there, but is not ready (HTTP 503)' },
+  ]);
 });
 
 test('a process that keeps answering with an HTTP status is dialled at the slow pace', async ({ onTestFinished }) => {
