@@ -1,6 +1,6 @@
 import { StandbyLoop, type StandbyMachine } from '@understudy/cluster/internal';
 import { newStandbyInfo } from '@understudy/data-dir';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { createLogger } from '../src/telemetry/logger.js';
 
 it.each([
@@ -70,3 +70,27 @@ it.each([
     expect(loop.cluster?.clusterId).toBe(followed);
   },
 );
+
+it.each([
+  [1000, 0],
+  [6000, 1],
+])('a standby that has waited %i ms for an election logs %i warnings', async (waitedMs, warnings) => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const cluster = { clusterId: '9', members: [], leaderId: '', appliedIndex: 1 };
+  const machine = { peerUrls: [], formerIds: [], join: ['http://b:2379'] } as unknown as StandbyMachine;
+  const logger = createLogger('s', 'silent', 'json');
+  const warn = vi.spyOn(logger, 'warn');
+  let rounds = 0;
+  const find = async (urls: readonly string[]) => {
+    if (urls.length === 0) return [];
+    vi.advanceTimersByTime(waitedMs);
+    if (++rounds === 3) loop.stop();
+    return [cluster];
+  };
+  const link = () => Promise.reject(new Error('nobody leads'));
+  const deps = { logger, link, find, save: async () => undefined };
+  const loop: StandbyLoop = new StandbyLoop(deps, machine, newStandbyInfo(cluster));
+  await loop.run();
+  expect(warn).toHaveBeenCalledTimes(warnings);
+});

@@ -108,6 +108,10 @@ export interface Activation {
 /** The first pause after a connection ended or no member answered; it doubles up to the interval of the policy. */
 const FIRST_PAUSE_MS = 100;
 const DEFAULT_SYNC_INTERVAL_MS = 5000;
+/** Machines that are started or stopped together do so within about this time. */
+const START_PATIENCE_MS = 2000;
+/** Enough for an election with a split vote, at the default timeout. */
+const ELECTION_PATIENCE_MS = 5000;
 
 export class StandbyLoop {
   readonly #deps: StandbyLoopDeps;
@@ -236,6 +240,7 @@ export class StandbyLoop {
     if (cluster.leaderId === '') {
       this.#waits.report(
         `waiting for cluster ${cluster.clusterId} to elect a leader: the members that answer know none`,
+        { patienceMs: ELECTION_PATIENCE_MS },
       );
       return false;
     }
@@ -347,7 +352,7 @@ export class StandbyLoop {
     if (best !== null) this.#unpublished = unpublishedIn(best);
     if (best !== null) this.#learn(best);
     else if (found.length === 0 && failures.size > 0)
-      this.#waits.report(describeFailedSearch(this.#outage, [...failures]));
+      this.#waits.report(describeFailedSearch(this.#outage, [...failures]), { patienceMs: START_PATIENCE_MS });
     return best;
   }
 

@@ -6,10 +6,16 @@ import type { Logger } from '../runtime/logger.js';
 /** Reasons quote other machines, so there may be any number. */
 const MAX_LOGGED = 100;
 
+interface ReportOptions {
+  readonly code?: string;
+  /** How long this reason may last in a healthy cluster. Default: 0. */
+  readonly patienceMs?: number;
+}
+
 export class WaitLog {
   readonly #logger: Logger;
-  /** How often each reason has occurred since the last `clear`. */
-  readonly #counts = new Map<string, number>();
+  /** The reasons that have occurred since the last `clear`. */
+  readonly #seen = new Map<string, { readonly firstAtMs: number; isLogged: boolean }>();
   /** Null while it waits for nothing. */
   reason: string | null = null;
 
@@ -17,18 +23,22 @@ export class WaitLog {
     this.#logger = logger;
   }
 
-  /** A reason is logged when it occurs for the second time: at a change of leader, many occur once. */
-  report(reason: string, fields: { readonly code?: string } = {}): void {
+  /** A reason is logged when it occurs again after its `patienceMs`: at a change of leader, many occur once. */
+  report(reason: string, { patienceMs = 0, ...fields }: ReportOptions = {}): void {
     this.reason = reason;
-    const times = (this.#counts.get(reason) ?? 0) + 1;
-    if (times === 1 && this.#counts.size >= MAX_LOGGED) return;
-    this.#counts.set(reason, times);
-    if (times === 2) this.#logger.warn(fields, reason);
+    const nowMs = performance.now();
+    const seen = this.#seen.get(reason);
+    if (seen === undefined) {
+      if (this.#seen.size < MAX_LOGGED) this.#seen.set(reason, { firstAtMs: nowMs, isLogged: false });
+    } else if (!seen.isLogged && nowMs - seen.firstAtMs >= patienceMs) {
+      seen.isLogged = true;
+      this.#logger.warn(fields, reason);
+    }
   }
 
   clear(): void {
     this.reason = null;
-    this.#counts.clear();
+    this.#seen.clear();
   }
 }
 
