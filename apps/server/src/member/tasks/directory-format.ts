@@ -1,13 +1,13 @@
 /** Once the cluster has raised its version, each member marks its data directory, so that earlier releases stop at it. */
 
 import { repeat } from '@understudy/cluster/internal';
-import type { WalLevel } from '@understudy/wal-level';
 import type { Member } from '../member.js';
+import type { OpenMember } from '../open/open-member.js';
 
 const RETRY_MS = 10_000;
 
 /** Marks the data directory with each new cluster version, until the returned function is called. */
-export function followClusterVersion(member: Member, log: Pick<WalLevel, 'format' | 'raiseFormat'>): () => void {
+export function followClusterVersion(member: Member, { log, life }: Pick<OpenMember, 'log' | 'life'>): () => void {
   const { state, logger } = member;
   let raising = false;
   const raise = async (): Promise<void> => {
@@ -15,6 +15,8 @@ export function followClusterVersion(member: Member, log: Pick<WalLevel, 'format
     raising = true;
     try {
       await log.raiseFormat(state.ladder.version);
+      // This run created the directory, so no earlier release has ever opened it.
+      if (life.bootCount === 1) return;
       logger.info(
         { version: state.version },
         'the cluster has a new version: earlier releases no longer open this data directory',

@@ -37,7 +37,7 @@ export function startUpkeep(
   tasks.add(new OwnHealth(member, storage));
   const publish = tasks.add(publishMember(member, opened, onRejected));
   publishMemoryLimit(member, tasks);
-  tasks.add({ stop: followClusterVersion(member, log) });
+  tasks.add({ stop: followClusterVersion(member, opened) });
   state.on('installed', () => logger.info({ index: state.durable.index }, 'took over a snapshot from a peer'));
   return publish;
 }
