@@ -112,13 +112,30 @@ describe('if machines fail', () => {
     const timeline = played(model(), ['n101']);
     expect(brief(timeline)).toEqual([
       ...['0 now 1', '0 failure 0', '1.5 election 0', '1.5 reserve 0', '15 activate 0', '19 in-sync 0', '29 swap 1'],
-      ...['300 alarm 1', '1800 remove 1'],
+      '1800 remove 1',
     ]);
     expect(summaryOf(timeline.steps)).toBe(
       'The failure tolerance falls from 1 to 0, and is 1 after about 29s. In the end n102, n103 and s1 vote.',
     );
     const roles = timeline.steps.map(({ machines }) => machines.find(({ key }) => key.endsWith('3e9'))?.role);
     expect([...new Set(roles)]).toEqual(['standby', 'learner', 'voter']);
+  });
+
+  it.each([
+    ['is expected to start', 500, ['now', 'in-sync', 'swap', 'remove']],
+    ['is given up once it is overdue', 60_000, expect.not.arrayContaining(['swap'])],
+  ])('an activated standby that has not answered %s', (_, activatedMs, types) => {
+    const downFor = (ms: number) => {
+      const seen = { answers: false, replication: 'probe', match: 0 } as const;
+      return { ...seen, track: trackMember(undefined, seen, { ...POLICY, lastIndex: 100 }, NOW_MS - ms) };
+    };
+    const activated = member(104, {
+      ...downFor(activatedMs),
+      ...{ role: 'learner', origin: 'automation', promotion: 'failover' },
+      ...{ started: false, addedAtMs: NOW_MS - activatedMs },
+    });
+    const members = [member(101), member(102), member(103, downFor(90_000)), activated];
+    expect(played(model({ members, standbys: [] }), []).steps.map(({ type }) => type)).toEqual(types);
   });
 
   it('a failover learner needs no copy', () => {

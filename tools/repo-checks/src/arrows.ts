@@ -49,7 +49,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/membership': {
     pure: true,
     testImports: ['testbed'],
-    folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis'],
+    folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis', 'internal'],
   },
   'packages/store': {},
   'packages/protocol': { testImports: ['testbed'] },

@@ -89,3 +89,9 @@ export function waitedForUntil(member: MemberView, policy: Policy, electionTimeo
   const begins = isAutomations(member) && !member.started;
   return Math.min(stallMs, begins ? silentMs + ELECTION_TIMEOUTS_TO_BEGIN * electionTimeoutMs : silentMs);
 }
+
+/** An activated standby that has not answered yet, and that the planner still waits for. */
+export function isStarting(member: MemberView, policy: Policy, electionTimeoutMs: number, nowMs: number): boolean {
+  const isUnheard = !member.started && !member.answers && !member.lost && member.fault == null;
+  return isAutomations(member) && isUnheard && nowMs < waitedForUntil(member, policy, electionTimeoutMs);
+}

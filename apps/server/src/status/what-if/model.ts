@@ -10,6 +10,7 @@ import {
   type StandbyView,
   trackMember,
 } from '@understudy/membership';
+import { isStarting } from '@understudy/membership/internal';
 import type { ConfState } from '@understudy/raft-core';
 import { formatId, type Tables } from '@understudy/state-machine';
 
@@ -44,7 +45,7 @@ export interface Model extends ClusterView {
 
 export type Basis = Pick<Model, 'tables' | 'confState' | 'policy' | 'nowMs' | 'copyMs' | 'removedStandBy'>;
 
-/** A change of members that is under way is taken as done, and an inspection that is awaited as passed. */
+/** What is under way is assumed to succeed: a change of members, an inspection, and the start of an activated standby. */
 export function modelOf(view: ClusterView, basis: Basis): Model {
   const members = view.members
     .filter(({ role }) => role !== 'standby')
@@ -53,6 +54,7 @@ export function modelOf(view: ClusterView, basis: Basis): Model {
       const leftMs = isClose && !member.recovering ? 0 : estimateCatchUpMs(view, member, basis.policy) || basis.copyMs;
       return {
         ...member,
+        answers: member.answers || isStarting(member, basis.policy, view.electionTimeoutMs, basis.nowMs),
         inspection: member.inspection ?? undefined,
         key: formatId(member.id),
         inSyncAtMs: basis.nowMs + leftMs,

@@ -118,7 +118,8 @@ export class Timeline {
       const { actions, holds, nextCheckAtMs } = plan(this.#model, policy, nowMs);
       this.holds = holds;
       for (const action of actions) {
-        this.#take(action);
+        if (restatesOutage(action, this.#model)) this.#model = carryOut(this.#model, action);
+        else this.#take(action);
         // As in the executor: the other actions would be planned differently.
         if (action.type === 'fix-active-size') break;
       }
@@ -142,6 +143,12 @@ export class Timeline {
     const text = before > 0 ? `forget ${this.#forgotten} unreachable standbys` : action.text;
     this.note(action.type, text, carryOut(this.#model, action));
   }
+}
+
+/** That a member makes no progress while it is down is not worth a step. */
+function restatesOutage(action: Action, { members }: Model): boolean {
+  if (action.type !== 'alarm' || action.alarm !== 'stalled') return false;
+  return members.some(({ id, answers }) => id === action.memberId && !answers);
 }
 
 /** The voters that can hold an election together. */

@@ -1,0 +1,2 @@
+/** For the other packages of Understudy. Any release may change these names. */
+export { isStarting } from '../rules/down-time.js';
