@@ -20,8 +20,9 @@ export function time(ms: number): string {
 
 export function duration(ms: number): string {
   if (ms < 1000) return `${short(ms)} ms`;
-  if (ms < 100_000) return `${short(ms / 1000)} s`;
-  if (ms < 100 * 60_000) return `${Math.round(ms / 60_000)} min`;
+  if (ms < 120_000) return `${short(ms / 1000)} s`;
+  // Rounded down, as by `ctl status`.
+  if (ms < 100 * 60_000) return `${Math.floor(ms / 60_000)} min`;
   return ms < 48 * 3_600_000 ? `${short(ms / 3_600_000)} h` : `${count(Math.round(ms / 86_400_000))} days`;
 }
 
