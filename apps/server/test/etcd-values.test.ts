@@ -111,6 +111,7 @@ describe('typed without the help', () => {
 
   it.each([
     ['help', /^Usage: understudy .*--listen-client-urls/s],
+    ['--help', /^Usage: .*\n\nExamples:\n(.{0,80}\n)+$/],
     ['version', /^1\.2\.3\n$/],
   ])('%s prints that', (word, text) => {
     const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);

@@ -11,6 +11,7 @@ import { commanderOptionOf, type FlagValue } from './flags/flag.js';
 import { FLAG_GROUPS } from './flags/flag-groups.js';
 import { FLAGS, ownNameOf } from './flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag, refusalOf, throwIfRefused } from './flags/other-etcd-flags.js';
+import { HELP_LAYOUT, INTRODUCTION } from './help.js';
 
 /** The values by flag name, with `experimental-` in front or without it; undefined if a flag was not set. */
 export interface ParsedFlags {
@@ -64,7 +65,8 @@ export function parseCommandLine(argv: readonly string[], env: Environment, vers
 /** The values by flag name, also empty ones; null if help or version was asked for. */
 function parseArguments(argv: readonly string[], version: string): Map<string, FlagValue> | null {
   const command = new Command('understudy')
-    .description('A replicated key-value store that speaks the etcd v3 API.')
+    .description(INTRODUCTION)
+    .configureHelp(HELP_LAYOUT)
     .usage('[start] [flags] | help | version')
     .version(version, '-v, --version')
     .helpOption('-h, --help')
