@@ -1,5 +1,6 @@
 // The help: commands by topic and before the explanations of flags, and `help` with any path of commands. Scripts read
 // the flags of a group of commands above the heading `Commands:`, and the commands in the indented lines below it.
+// A terminal gets the flags only once, with their explanations.
 import { type Command, Help } from 'commander';
 import { PAGE_COLUMNS } from './output/columns.js';
 import { unknownCommand } from './suggestions.js';
@@ -11,6 +12,7 @@ const TOPICS: Readonly<Record<string, readonly string[]>> = {
   ' Automation:': ['policy', 'plan', 'events', 'pause', 'resume'],
   ' Users:': ['auth', 'user', 'role'],
   ' Maintenance:': [
+    'backup',
     'snapshot',
     'recover',
     'wal',
@@ -28,17 +30,17 @@ const COMMANDS = 'Commands:';
 const GLOBAL_FLAGS = 'Global Options:';
 
 /** To be called before commands are added, since they copy the settings. */
-export function configureHelp(program: Command, columns = PAGE_COLUMNS): void {
+export function configureHelp(program: Command, columns: number | undefined): void {
   program.helpCommand(false).optionsGroup(GLOBAL_FLAGS);
   program.configureHelp({
     showGlobalOptions: true,
-    helpWidth: Math.min(columns, PAGE_COLUMNS),
+    helpWidth: Math.min(columns ?? PAGE_COLUMNS, PAGE_COLUMNS),
     subcommandTerm: (command) => command.name(),
-    formatHelp,
+    formatHelp: (command, helper) => formatHelp(command, helper, columns === undefined),
   });
 }
 
-function formatHelp(command: Command, helper: Help): string {
+function formatHelp(command: Command, helper: Help, isPiped: boolean): string {
   const order = [COMMANDS, ...Object.keys(TOPICS), OTHER_TOPIC, 'Options:', GLOBAL_FLAGS];
   const rank = (section: string): number => order.findIndex((heading) => section.startsWith(heading));
   const sections = Help.prototype.formatHelp.call(helper, command, helper).trimEnd().split('\n\n');
@@ -48,7 +50,7 @@ function formatHelp(command: Command, helper: Help): string {
     const flags = [...helper.visibleOptions(command), ...helper.visibleGlobalOptions(command)].map(({ long }) => long);
     const names = helper.boxWrap(`Flags, explained below: ${flags.join(' ')}`, helper.helpWidth ?? PAGE_COLUMNS);
     const first = sections[at] as string;
-    sections.splice(at, 1, names, first.startsWith(COMMANDS) ? first : `${COMMANDS}\n${first}`);
+    sections.splice(at, 1, ...(isPiped ? [names] : []), first.startsWith(COMMANDS) ? first : `${COMMANDS}\n${first}`);
   }
   return `${sections.join('\n\n')}\n`;
 }

@@ -11,6 +11,8 @@ export interface Captured {
 export interface CaptureOptions {
   readonly stdin?: string | Uint8Array | AsyncIterable<string>;
   readonly env?: Readonly<Record<string, string>>;
+  /** The width of the terminal; without it, the output is piped. */
+  readonly columns?: number;
   readonly interrupted?: AbortSignal;
   readonly drained?: () => Promise<void>;
   readonly onStdout?: (text: string) => void;
@@ -34,6 +36,7 @@ export async function capture(args: readonly string[], options: CaptureOptions =
       options.onStderr?.(Buffer.concat(err).toString('utf8'));
     },
     ...(options.drained === undefined ? {} : { drained: options.drained }),
+    ...(options.columns === undefined ? {} : { columns: options.columns }),
     env: options.env ?? {},
     interrupted: options.interrupted ?? new AbortController().signal,
   });

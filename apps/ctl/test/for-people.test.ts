@@ -32,6 +32,12 @@ describe('help', () => {
     expect((await capture(['help', 'compact'])).stdout).toMatch(/^Usage: understudyctl compaction/);
   });
 
+  it('lists each flag once on a terminal, and backups under maintenance', async () => {
+    const { stdout } = await capture(['--help'], { columns: 80 });
+    expect(stdout.match(/--endpoints/g)).toHaveLength(1);
+    expect(stdout).toMatch(/ Maintenance:\n(.+\n)* {2}backup /);
+  });
+
   it.each([['--help'], ['member'], ['member --help']])('has the commands first in "%s"', async (line) => {
     const lines = (await capture(line.split(' '))).stdout.split('\n');
     expect(lines.indexOf('Commands:')).toBeLessThan(12);
