@@ -1,6 +1,6 @@
 // The member that an argument means: by its id in hexadecimal, or by its name.
 import type { Client } from '@understudy/client';
-import type { Member } from '@understudy/protocol';
+import { LadderService, type Member } from '@understudy/protocol';
 import { badArgs } from './exit-code.js';
 import { saturate } from './number-argument.js';
 import { hexId } from './output/byte-text.js';
@@ -26,8 +26,9 @@ export async function memberIdOf(
   const id = parseMemberId(word);
   // As this tool prints it: scripts need no further call.
   if (id !== undefined && word.length === 16) return id;
-  const { members } = await client.cluster.memberList();
-  if (id !== undefined && members.some((member) => member.id === id)) return id;
+  const { members: listed } = await client.cluster.memberList();
+  if (id !== undefined && listed.some((member) => member.id === id)) return id;
+  const members = listed.some(({ name }) => name === word) ? listed : await withProvisionalNames(client, listed);
   const named = members.filter(({ name }) => name === word).map((member) => member.id);
   if (named.length > 1) {
     throw badArgs(
@@ -40,6 +41,15 @@ export async function memberIdOf(
   const standbys = await standbysNamed(client, word).catch(() => []);
   if (standbys.length === 0) throw badArgs(unknownName(word, members));
   throw badArgs(`${JSON.stringify(word)} is a standby, not a member; ${standbyAdvice}`);
+}
+
+/** etcd's list has no name for a member that has not started. The leader knows the one that it was added under. */
+async function withProvisionalNames(client: Client, members: readonly Member[]): Promise<readonly Member[]> {
+  if (members.every(({ name }) => name !== '')) return members;
+  // The call fails at etcd, and without a leader.
+  const status = await client.call(LadderService.methods.clusterStatus, {}).catch(() => undefined);
+  const names = new Map(status?.members.map(({ id, name }) => [id, name]));
+  return members.map((member) => ({ ...member, name: names.get(member.id) ?? member.name }));
 }
 
 /** Undefined if the word cannot be an id. */

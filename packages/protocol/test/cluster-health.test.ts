@@ -18,6 +18,12 @@ const without = (fields: Partial<LadderMember>) =>
 const problem = (code: string, severity: string) => ({
   problems: { items: [ClusterProblem.create({ code, severity, text: 'X' })] },
 });
+const REPLACED = status({
+  members: [
+    LadderMember.create({ name: 'n1', role: 'learner', replacedBy: 4 }),
+    LadderMember.create({ id: 4, name: 'n4', role: 'voter', answers: true }),
+  ],
+});
 
 it.each<[string, boolean, Partial<ClusterState>]>([
   ['Healthy. The cluster survives 1 failure.', false, problem('version-pending', 'info')],
@@ -25,6 +31,8 @@ it.each<[string, boolean, Partial<ClusterState>]>([
   ['Healthy. With only 1 voter, one failure', false, status({ voters: 1, quorum: 1, failureTolerance: 0 })],
   ['Degraded. n2 is down: one more failure stops writes.', true, without({ name: 'n2' })],
   ['Degraded. n2 is out of service', true, without({ name: 'n2', fault: 'disk-full' })],
+  ['Degraded. n4 replaced n1, which is down; the', false, { ...REPLACED, ...problem('unreachable', 'warning') }],
+  ['Degraded. X; the', true, { ...REPLACED, ...problem('repair-blocked', 'critical') }],
   ['Degraded. Redundancy is reduced', true, status({ failureTolerance: 0 })],
   ['Degraded. X; the cluster survives 1 failure.', false, problem('backup-late', 'warning')],
   ['Degraded. X; one more', true, { ...without({}), ...problem('of-a-later-release', 'critical') }],

@@ -105,8 +105,8 @@ function addAdd(group: Command, context: RunContext): void {
     const role = ROLES[roleWord(flags)];
     await withClient(context, command, async ({ client, printer }) => {
       const answer = isEtcds(flags)
-        ? await client.call(methods.memberAdd, { peerUrls, isLearner: role === AddedRole.LEARNER })
-        : await addByLadder({ client }, { peerUrls, role, promote: flags.promote ?? '', zone: flags.zone ?? '' });
+        ? await client.call(methods.memberAdd, { name, peerUrls, isLearner: role === AddedRole.LEARNER })
+        : await addByLadder({ client }, { name, peerUrls, role, promote: flags.promote ?? '', zone: flags.zone ?? '' });
       printer.memberAdd(name, answer, newcomer.clientUrls);
       warn(context, startNotes(newcomer, answer));
     });
@@ -157,7 +157,7 @@ export function roleWord({ learner, reader, voter, promote }: AddFlags): keyof t
 
 async function addByLadder(
   { client }: Pick<CommandScope, 'client'>,
-  request: { peerUrls: string[]; role: AddedRole; promote: string; zone: string },
+  request: { name: string; peerUrls: string[]; role: AddedRole; promote: string; zone: string },
 ): Promise<MemberAddResponse> {
   const { header, member, members } = await client.call(ladder.memberAdd, request);
   return { header, member: member === undefined ? undefined : asEtcds(member), members: members.map(asEtcds) };
@@ -231,7 +231,7 @@ function addReplace(group: Command, context: RunContext): void {
       const id = await memberIdOf(client, word);
       const standby = name !== undefined && peerUrls.length === 0 ? await successorNamed(client, name) : undefined;
       const successor = { peerUrls: standby?.peerUrls ?? peerUrls, zone: flags.zone ?? standby?.zone ?? '' };
-      const answer = await client.call(ladder.memberReplace, { id, ...successor });
+      const answer = await client.call(ladder.memberReplace, { id, name: standby?.name ?? name, ...successor });
       const lines = [done(id, 'is replaced in', answer.header)];
       if (answer.member !== undefined && newcomer !== undefined && standby === undefined) {
         const added = { header: answer.header, member: asEtcds(answer.member), members: answer.members.map(asEtcds) };

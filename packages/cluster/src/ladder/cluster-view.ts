@@ -63,7 +63,7 @@ export function clusterView(
     // No spread syntax: it makes thousands of these objects slow to create and to read.
     return {
       id: record.id,
-      name: record.name,
+      name: record.name || (record.addedAs ?? ''),
       role: roleOf(record, status),
       peerUrls: record.peerUrls,
       zone: record.zone,

@@ -119,7 +119,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   }
 
   /** Adds a learner that replaces a voter: it is promoted when it is in sync, and then the voter is removed. */
-  replace(id: number, given: Pick<MemberRecord, 'peerUrls' | 'zone'>, call: Call): Promise<number> {
+  replace(id: number, given: Pick<MemberRecord, 'peerUrls' | 'zone' | 'addedAs'>, call: Call): Promise<number> {
     this.#find(id);
     return this.add({ role: 'join', ...given, replaces: id }, call);
   }

@@ -5,7 +5,7 @@ import type { ConfChangeContext } from '../records/conf-change-context.js';
 import { type MemberRecord, newMemberRecord } from '../records/member-record.js';
 import { changeOf } from './planned-change.js';
 
-type Given = 'zone' | 'promotion' | 'triggers' | 'replaces';
+type Given = 'addedAs' | 'zone' | 'promotion' | 'triggers' | 'replaces';
 
 export interface NewMember extends Partial<Pick<MemberRecord, Given>> {
   readonly role: AddRequest['role'];

@@ -7,9 +7,10 @@ interface Named {
   readonly name: string;
 }
 
-/** A member has no name until it has caught up. Until then, one that was a standby keeps the name that it had then. */
+/** A member publishes its name when it has caught up. Until then, it has the one that it was added under, or had as a standby. */
 export function memberName({ standbys, members }: MemberState, { id, name }: Named): string {
-  return name || (standbys.formerName(members.get(id)?.registration ?? '') ?? '');
+  const record = members.get(id);
+  return name || (record?.addedAs ?? standbys.formerName(record?.registration ?? '') ?? '');
 }
 
 export function namedMember(state: MemberState, id: number): Named {

@@ -48,6 +48,8 @@ export interface MemberRecord {
   readonly id: number;
   /** Empty until the member has started and published itself. */
   readonly name: string;
+  /** The name that an operator added it under, which is shown while `name` is empty. Earlier releases only store it. */
+  readonly addedAs?: string;
   readonly peerUrls: readonly string[];
   /** Empty until published. */
   readonly clientUrls: readonly string[];

@@ -3309,12 +3309,15 @@ export const Member: MessageType<Member> = {
 export interface MemberAddRequest {
   peerUrls: string[];
   isLearner: boolean;
+  /** Not in etcd, which ignores it: what to call the member until it starts. `Member.name` stays empty until then. */
+  name?: string | undefined;
 }
 
 export function sizeMemberAddRequest(m: MemberAddRequest): number {
   let n = 0;
   for (const item of m.peerUrls) n += 1 + sizeOfString(item);
   if (m.isLearner) n += 2;
+  if (m.name !== undefined) n += 2 + sizeOfString(m.name);
   return n;
 }
 
@@ -3327,11 +3330,16 @@ export function writeMemberAddRequest(m: MemberAddRequest, w: WireWriter): void 
     w.byte(16);
     w.bool(m.isLearner);
   }
+  if (m.name !== undefined) {
+    w.varint32(8002);
+    w.string(m.name);
+  }
 }
 
 export function readMemberAddRequest(r: WireReader, end: number): MemberAddRequest {
   const peerUrls: string[] = [];
   let isLearner: boolean = false;
+  let name: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3342,12 +3350,15 @@ export function readMemberAddRequest(r: WireReader, end: number): MemberAddReque
       case 16:
         isLearner = r.bool(end);
         break;
+      case 8002:
+        name = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'etcdserverpb.MemberAddRequest', MemberAddRequest.fields);
     }
   }
 
-  return { peerUrls, isLearner };
+  return { peerUrls, isLearner, name };
 }
 
 export const MemberAddRequest: MessageType<MemberAddRequest> = {
@@ -3355,9 +3366,10 @@ export const MemberAddRequest: MessageType<MemberAddRequest> = {
   fields: [
     describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
     describeField(2, 'isLearner', 'isLearner', 'isLearner', 'bool'),
+    describeField(1000, 'name', 'name', 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<MemberAddRequest>): MemberAddRequest {
-    return { peerUrls: init?.peerUrls ?? [], isLearner: init?.isLearner ?? false };
+    return { peerUrls: init?.peerUrls ?? [], isLearner: init?.isLearner ?? false, name: init?.name };
   },
   sizeOf: sizeMemberAddRequest,
   encode(m: MemberAddRequest): Uint8Array {

@@ -1135,6 +1135,8 @@ export interface LadderMember {
   performance?: MemberPerformance | undefined;
   /** a voter that is more than an election timeout behind */
   slow?: boolean | undefined;
+  /** of a former voter: the member that took its vote, if the leader saw that */
+  replacedBy?: number | undefined;
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -1172,6 +1174,7 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.verdict !== undefined) n += 2 + sizeOfLength(sizeMachineVerdict(m.verdict));
   if (m.performance !== undefined) n += 2 + sizeOfLength(sizeMemberPerformance(m.performance));
   if (m.slow !== undefined) n += 3;
+  if (m.replacedBy !== undefined) n += 2 + sizeOfUint64(m.replacedBy);
   return n;
 }
 
@@ -1310,6 +1313,10 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(328);
     w.bool(m.slow);
   }
+  if (m.replacedBy !== undefined) {
+    w.varint32(336);
+    w.uint64(m.replacedBy);
+  }
 }
 
 export function readLadderMember(r: WireReader, end: number): LadderMember {
@@ -1346,6 +1353,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let verdict: MachineVerdict | undefined = undefined;
   let performance: MemberPerformance | undefined = undefined;
   let slow: boolean | undefined = undefined;
+  let replacedBy: number | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1449,6 +1457,9 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
       case 328:
         slow = r.bool(end);
         break;
+      case 336:
+        replacedBy = r.uint64(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
     }
@@ -1488,6 +1499,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
     verdict,
     performance,
     slow,
+    replacedBy,
   };
 }
 
@@ -1533,6 +1545,7 @@ export const LadderMember: MessageType<LadderMember> = {
       messageType: () => MemberPerformance,
     }),
     describeField(41, 'slow', 'slow', 'slow', 'bool', { oneof: '_slow' }),
+    describeField(42, 'replaced_by', 'replacedBy', 'replacedBy', 'uint64', { oneof: '_replaced_by' }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1569,6 +1582,7 @@ export const LadderMember: MessageType<LadderMember> = {
       verdict: init?.verdict,
       performance: init?.performance,
       slow: init?.slow,
+      replacedBy: init?.replacedBy,
     };
   },
   sizeOf: sizeLadderMember,
@@ -3242,6 +3256,8 @@ export interface AddMemberRequest {
   /** of a learner: manual, auto, or some of join,size,failover; empty: manual */
   promote: string;
   zone: string;
+  /** what to call the member until it starts */
+  name?: string | undefined;
 }
 
 export function sizeAddMemberRequest(m: AddMemberRequest): number {
@@ -3250,6 +3266,7 @@ export function sizeAddMemberRequest(m: AddMemberRequest): number {
   if (m.role !== 0) n += 1 + sizeOfInt32(m.role);
   if (m.promote !== '') n += 1 + sizeOfString(m.promote);
   if (m.zone !== '') n += 1 + sizeOfString(m.zone);
+  if (m.name !== undefined) n += 1 + sizeOfString(m.name);
   return n;
 }
 
@@ -3270,6 +3287,10 @@ export function writeAddMemberRequest(m: AddMemberRequest, w: WireWriter): void 
     w.byte(34);
     w.string(m.zone);
   }
+  if (m.name !== undefined) {
+    w.byte(42);
+    w.string(m.name);
+  }
 }
 
 export function readAddMemberRequest(r: WireReader, end: number): AddMemberRequest {
@@ -3277,6 +3298,7 @@ export function readAddMemberRequest(r: WireReader, end: number): AddMemberReque
   let role: AddedRole = 0;
   let promote: string = '';
   let zone: string = '';
+  let name: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3293,12 +3315,15 @@ export function readAddMemberRequest(r: WireReader, end: number): AddMemberReque
       case 34:
         zone = r.string(end);
         break;
+      case 42:
+        name = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.AddMemberRequest', AddMemberRequest.fields);
     }
   }
 
-  return { peerUrls, role, promote, zone };
+  return { peerUrls, role, promote, zone, name };
 }
 
 export const AddMemberRequest: MessageType<AddMemberRequest> = {
@@ -3308,6 +3333,7 @@ export const AddMemberRequest: MessageType<AddMemberRequest> = {
     describeField(2, 'role', 'role', 'role', 'enum', { enumType: AddedRoleEnum }),
     describeField(3, 'promote', 'promote', 'promote', 'string'),
     describeField(4, 'zone', 'zone', 'zone', 'string'),
+    describeField(5, 'name', 'name', 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<AddMemberRequest>): AddMemberRequest {
     return {
@@ -3315,6 +3341,7 @@ export const AddMemberRequest: MessageType<AddMemberRequest> = {
       role: init?.role ?? 0,
       promote: init?.promote ?? '',
       zone: init?.zone ?? '',
+      name: init?.name,
     };
   },
   sizeOf: sizeAddMemberRequest,
@@ -3705,6 +3732,8 @@ export interface ReplaceMemberRequest {
   /** of the new machine; none: a standby is used */
   peerUrls: string[];
   zone: string;
+  /** what to call the new member until it starts */
+  name?: string | undefined;
 }
 
 export function sizeReplaceMemberRequest(m: ReplaceMemberRequest): number {
@@ -3712,6 +3741,7 @@ export function sizeReplaceMemberRequest(m: ReplaceMemberRequest): number {
   if (m.id !== 0) n += 1 + sizeOfUint64(m.id);
   for (const item of m.peerUrls) n += 1 + sizeOfString(item);
   if (m.zone !== '') n += 1 + sizeOfString(m.zone);
+  if (m.name !== undefined) n += 1 + sizeOfString(m.name);
   return n;
 }
 
@@ -3728,12 +3758,17 @@ export function writeReplaceMemberRequest(m: ReplaceMemberRequest, w: WireWriter
     w.byte(26);
     w.string(m.zone);
   }
+  if (m.name !== undefined) {
+    w.byte(34);
+    w.string(m.name);
+  }
 }
 
 export function readReplaceMemberRequest(r: WireReader, end: number): ReplaceMemberRequest {
   let id: number = 0;
   const peerUrls: string[] = [];
   let zone: string = '';
+  let name: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3747,12 +3782,15 @@ export function readReplaceMemberRequest(r: WireReader, end: number): ReplaceMem
       case 26:
         zone = r.string(end);
         break;
+      case 34:
+        name = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ReplaceMemberRequest', ReplaceMemberRequest.fields);
     }
   }
 
-  return { id, peerUrls, zone };
+  return { id, peerUrls, zone, name };
 }
 
 export const ReplaceMemberRequest: MessageType<ReplaceMemberRequest> = {
@@ -3761,9 +3799,10 @@ export const ReplaceMemberRequest: MessageType<ReplaceMemberRequest> = {
     describeField(1, 'ID', 'ID', 'id', 'uint64'),
     describeField(2, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
     describeField(3, 'zone', 'zone', 'zone', 'string'),
+    describeField(4, 'name', 'name', 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<ReplaceMemberRequest>): ReplaceMemberRequest {
-    return { id: init?.id ?? 0, peerUrls: init?.peerUrls ?? [], zone: init?.zone ?? '' };
+    return { id: init?.id ?? 0, peerUrls: init?.peerUrls ?? [], zone: init?.zone ?? '', name: init?.name };
   },
   sizeOf: sizeReplaceMemberRequest,
   encode(m: ReplaceMemberRequest): Uint8Array {

@@ -40,7 +40,7 @@ function whileServing(status: ClusterStatusResponse, worst: ClusterProblem | und
   const isReduced = failureTolerance < voters - quorum || voters < wantedVoters;
   const isCritical = worst?.severity === 'critical';
   const outage = isCritical ? undefined : voterOutage(status);
-  const cause = worst?.text ?? (isReduced ? 'Redundancy is reduced' : undefined);
+  const cause = completedFailovers(status, worst) ?? worst?.text ?? (isReduced ? 'Redundancy is reduced' : undefined);
   const survives = `cluster survives ${failureTolerance} ${failureTolerance === 1 ? 'failure' : 'failures'}.`;
   if (outage === undefined && cause === undefined) {
     const small = `With only ${voters === 1 ? '1 voter' : `${voters} voters`}, one failure stops writes.`;
@@ -59,6 +59,19 @@ function voterOutage({ members }: ClusterStatusResponse): string | undefined {
   if (down.length === 0) return undefined;
   const who = down.length === 1 ? `${down[0]?.name || 'A voter'} is` : `${down.length} voters are`;
   return `${who} ${down.some(({ fault }) => fault) ? 'out of service' : 'down'}`;
+}
+
+/** Says who replaced whom, if the worst problem is only that a replaced voter is still down. */
+function completedFailovers({ members }: ClusterStatusResponse, worst: ClusterProblem | undefined): string | undefined {
+  const failovers = members.flatMap(({ id, name, answers, fault, replacedBy }) => {
+    const successor = members.find((member) => member.id === replacedBy);
+    return answers || fault || successor === undefined ? [] : [{ id, text: `${successor.name} replaced ${name}` }];
+  });
+  if (worst?.code !== 'unreachable' || !failovers.some(({ id }) => id === worst.memberId)) return undefined;
+  return failovers
+    .map(({ text }) => `${text}, which is down`)
+    .sort()
+    .join('; ');
 }
 
 /** Problems of one kind that have the same remedy. */

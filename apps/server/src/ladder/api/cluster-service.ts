@@ -98,7 +98,7 @@ class ClusterAnswers {
     const peerUrls = canonicalPeerUrls(request.peerUrls);
     const role = request.isLearner ? 'learner' : this.#member.config.newMember;
     await this.#leadership.confirm();
-    const id = await inEtcdWords(() => this.#commands.add({ role, peerUrls }, call));
+    const id = await inEtcdWords(() => this.#commands.add({ role, peerUrls, ...provisionalName(request.name) }, call));
     const { header, members } = this.answer();
     return { header, member: members.find((candidate) => candidate.id === id), members };
   }
@@ -176,3 +176,10 @@ export const STATUS_BY_REASON: Readonly<Record<RefusalReason, RpcStatus>> = {
   'no-standby': etcdErrors.memberNotEnoughStarted,
   'two-voters': etcdErrors.memberNotEnoughStarted,
 };
+
+const MAX_NAME_LENGTH = 256;
+
+/** The field of a new member's record for the name in a request, which etcd's clients do not send. */
+export function provisionalName(name: string | undefined): { readonly addedAs?: string } {
+  return name ? { addedAs: name.slice(0, MAX_NAME_LENGTH) } : {};
+}

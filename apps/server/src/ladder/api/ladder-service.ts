@@ -34,7 +34,8 @@ import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import { Leadership } from '../../member/leadership.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
-import { canonicalPeerUrls, STATUS_BY_REASON } from './cluster-service.js';
+import { followSuccessors } from '../successors.js';
+import { canonicalPeerUrls, provisionalName, STATUS_BY_REASON } from './cluster-service.js';
 import {
   actionMessage,
   ageOf,
@@ -88,11 +89,13 @@ class LadderAnswers {
   readonly #member: Member;
   readonly #ladder: Ladder;
   readonly #registrar: Registrar;
+  readonly #successors: ReadonlyMap<number, number>;
 
   constructor(member: Member, ladder: Ladder, registrar: Registrar) {
     this.#registrar = registrar;
     this.#member = member;
     this.#ladder = ladder;
+    this.#successors = followSuccessors(member);
   }
 
   status(): ClusterStatusResponse {
@@ -161,7 +164,8 @@ class LadderAnswers {
     const peerUrls = canonicalPeerUrls(request.peerUrls);
     const promote = promotionOf(request.promote);
     if (request.promote !== '' && role !== 'learner') throw invalid(`a ${role} takes no promotion setting`);
-    const id = await this.#ladder.commands.add({ role, peerUrls, zone: request.zone, ...promote }, call);
+    const given = { role, peerUrls, zone: request.zone, ...promote, ...provisionalName(request.name) };
+    const id = await this.#ladder.commands.add(given, call);
     const members = this.members();
     return { header: this.#member.header(), member: members.find((member) => member.id === id), members };
   }
@@ -179,12 +183,12 @@ class LadderAnswers {
     return { header: this.#member.header(), members: this.members(), changed };
   }
 
-  async replace({ id, peerUrls, zone }: ReplaceMemberRequest, call: Call): Promise<ReplaceMemberResponse> {
+  async replace({ id, peerUrls, zone, name }: ReplaceMemberRequest, call: Call): Promise<ReplaceMemberResponse> {
     const { commands } = this.#ladder;
     const added =
       peerUrls.length === 0
         ? await commands.replaceByStandby(id, call).then(() => 0)
-        : await commands.replace(id, { peerUrls: canonicalPeerUrls(peerUrls), zone }, call);
+        : await commands.replace(id, { peerUrls: canonicalPeerUrls(peerUrls), zone, ...provisionalName(name) }, call);
     const members = this.members();
     return { header: this.#member.header(), member: members.find((member) => member.id === added), members };
   }
@@ -203,7 +207,9 @@ class LadderAnswers {
     const { members: records } = this.#member.state;
     return view.members.flatMap((member) => {
       const record = records.get(member.id);
-      return record === undefined ? [] : [memberMessage(view, member, record, holdOf(plan, member.id))];
+      if (record === undefined) return [];
+      const message = memberMessage(view, member, record, holdOf(plan, member.id));
+      return [{ ...message, replacedBy: this.#successors.get(member.id) }];
     });
   }
 }
