@@ -207,7 +207,7 @@ class LocalCluster {
     // The system may give its pid to another process.
     if (this.leader?.name === plan.name) this.folder.noteLeader(undefined);
     const file = shellPath(this.folder.writeConfig(plan));
-    console.error(paint('red', `\n${plan.name} ended by itself: ${how}`));
+    console.error(paint('red', `\n${plan.name} ${how}`));
     if (lastLines.length > 0)
       console.error(`  its last lines:\n${lastLines.map((line) => `    ${readable(line)}`).join('\n')}`);
     console.error('  to start it again, in another terminal:');

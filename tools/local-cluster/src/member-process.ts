@@ -7,7 +7,7 @@ import type { MemberPlan } from './cluster-options.js';
 const KEPT_LINES = 12;
 
 export interface MemberExit {
-  /** `exit code 1`, `signal SIGKILL`, or why it could not be started. */
+  /** Follows the name in a sentence, such as `exited with code 1` or `was killed by SIGKILL`. */
   readonly how: string;
   /** Empty if it was killed: its lines do not explain that. */
   readonly lastLines: readonly string[];
@@ -39,10 +39,12 @@ export class MemberProcess {
         if (!this.running) return;
         this.running = false;
         resolve();
-        deps.onExit(this, { how, lastLines: how === 'signal SIGKILL' ? [] : this.lastLines });
+        deps.onExit(this, { how, lastLines: this.child.signalCode === 'SIGKILL' ? [] : this.lastLines });
       };
-      this.child.on('error', (error) => finish(`it could not be started: ${error.message}`));
-      this.child.on('close', (code, signal) => finish(signal === null ? `exit code ${code}` : `signal ${signal}`));
+      this.child.on('error', (error) => finish(`could not be started: ${error.message}`));
+      this.child.on('close', (code, signal) =>
+        finish(signal === null ? `exited with code ${code}` : `was killed by ${signal}`),
+      );
     });
   }
 

@@ -144,7 +144,7 @@ describe('npm start', () => {
     const child = start();
     const [, pid] = await printed(/n2 +[0-9a-f]{16} +voter +(\d+)/);
     process.kill(Number(pid), 'SIGUSR2');
-    await printed(/n2 ended by itself: exit code 7/);
+    await printed(/n2 exited with code 7/);
     await printed(/ {4}n2 has seen something terrible/);
     await printed(/to start it again[\s\S]*--name=n2/);
     await printed(/n2 +[0-9a-f]{16} +no answer/);

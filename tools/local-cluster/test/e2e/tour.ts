@@ -47,6 +47,7 @@ class Tour {
     this.npmStart();
     await this.seen('the commands to try', () => this.output.includes('try in a second terminal'));
     expect(this.table().map(({ name }) => name)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
+    expect(readFileSync(join(this.folder, 'data', 'n1.log'), 'utf8')).not.toMatch(/"0{16}"|earlier releases no longer/);
     const printed: string[] = [];
     const killed: string[] = [];
     for (const block of BLOCKS) {
@@ -62,6 +63,10 @@ class Tour {
           !voters.some(({ name }) => name === leader)
         );
       });
+      expect(this.output).toContain(`${leader} was killed by SIGKILL`);
+      if (killed.length > 1) continue;
+      const headline = new RegExp(`Degraded\\. n\\d replaced ${leader}, which is down`);
+      await waitUntil('the headline names the successor', async () => headline.test(await this.type('npx ctl status')));
     }
     expect(killed).toHaveLength(2);
     expect(printed[0]).toMatch(/^OK\nhello\nworld\nCLUSTER\n/);
