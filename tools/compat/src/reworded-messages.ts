@@ -41,8 +41,11 @@ const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, str
   'packages/state-machine': [['the move is proven', 'the migration is proven']],
 };
 
+/** In the messages of every package. */
+const COMMAND_NAME = ['"ctl ', '"understudyctl '] as const;
+
 /** `path` is that of the released file, from the root of its repository. */
 export function withTodaysWording(path: string, source: string): string {
-  const phrases = REWORDED[path.split('/', 2).join('/')] ?? [];
+  const phrases = [...(REWORDED[path.split('/', 2).join('/')] ?? []), COMMAND_NAME];
   return phrases.reduce((text, [released, today]) => text.replaceAll(released, today), source);
 }

@@ -20,9 +20,9 @@ const HELP = `
 With settings (failoverAfter=2s), as if the policy said so; see policy get for their names.
 
 Examples:
-  ctl plan --fail n2                       # what would happen, when, and the failure tolerance
-  ctl plan --fail-zone west activeSize=5
-  ctl drain n2 --dry-run                   # the same for each command that changes members
+  understudyctl plan --fail n2        # what would happen, when, and the failure tolerance
+  understudyctl plan --fail-zone west activeSize=5
+  understudyctl drain n2 --dry-run    # the same for each command that changes members
 `;
 
 export function addPlanCommand(program: Command, context: RunContext): void {

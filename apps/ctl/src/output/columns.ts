@@ -6,7 +6,7 @@ export const PAGE_COLUMNS = 100;
 /** A column of sentences is not made narrower than this. */
 const PROSE_COLUMNS = 24;
 
-const QUOTED_COMMAND = /(?<= )("ctl [^"]*"\S* *)/;
+const QUOTED_COMMAND = /(?<= )("(?:understudy)?ctl [^"]*"\S* *)/;
 
 function wordsOf(text: string): string[] {
   return text.split(/(?<=[ ,])(?! )/);

@@ -105,7 +105,7 @@ export class Ports {
       return await this.client.listenAlso(urls, reserves, environment.network.listen);
     } catch (error) {
       if (!(error instanceof PortError) || !clientHttpUrlsImplied) throw error;
-      logger.warn({ urls }, 'loopback is not served, since its port is taken; give ctl --endpoints');
+      logger.warn({ urls }, 'loopback is not served, since its port is taken; give understudyctl --endpoints');
       return [];
     }
   }

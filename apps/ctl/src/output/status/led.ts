@@ -54,7 +54,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
     [
       ['CLUSTER', [plain(healthLine({ ...state, status })), ...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
-      ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
+      ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "understudyctl standby list" has all.`] : []],
       ['DRAINED', drainedLines(standbys)],
       ['BACKUPS', backupLines(backup)],
       ['PROBLEMS', [...problemLines(state), ...addressProblems(members)].map(plain)],
@@ -144,7 +144,7 @@ function drainedLines(standbys: readonly StandbyEntry[]): string[] {
     .slice(0, MAX_STANDBYS)
     .map(
       ({ name, peerUrls }) =>
-        `${name} is not activated, since an operator removed the member at its address. To use it: ctl member add ${name} --peer-urls=${peerUrls.join(',')}`,
+        `${name} is not activated, since an operator removed the member at its address. To use it: understudyctl member add ${name} --peer-urls=${peerUrls.join(',')}`,
     );
 }
 
@@ -174,8 +174,9 @@ function nextSteps({ actions, holds, pausedActions, members }: ClusterStatusResp
 
 function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonly LadderMember[]): string {
   const member = members.find(({ id }) => id === memberId);
-  if (reason === 'paused') return `${text}; "ctl resume" ends the pause`;
-  if (reason === 'manual' && member?.answers === true) return `${text}: "ctl member promote ${commandWord(member)}"`;
+  if (reason === 'paused') return `${text}; "understudyctl resume" ends the pause`;
+  if (reason === 'manual' && member?.answers === true)
+    return `${text}: "understudyctl member promote ${commandWord(member)}"`;
   return waitMs === 0 ? text : `${text} (in ${age(waitMs)})`;
 }
 

@@ -34,7 +34,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       default: false,
-      help: 'in a cluster that was never written to, refuse clients until "ctl migrate cutover" opens it; no effect on a cluster with data',
+      help: 'in a cluster that was never written to, refuse clients until "understudyctl migrate cutover" opens it; no effect on a cluster with data',
     },
     {
       name: 'join',
