@@ -108,6 +108,7 @@ test('stop waits drainTimeoutMs for a proposal that cannot commit', async () => 
 test('a leader whose voters stop with it neither waits for a successor nor warns', async () => {
   const { node, members, warn } = await start([1, 2, 3], {});
   const stopped = vi.fn();
+  node.propose(BODY).catch(() => undefined);
   void node.stop({ handOver: true }).then(stopped);
   for (const other of members) if (other.node !== node) void other.transport.stop();
   await vi.advanceTimersByTimeAsync(50);

@@ -422,7 +422,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     const { log, stateMachine, transport } = this.#deps;
     const { drainTimeoutMs } = this.#options;
     if (handOver && this.isLeader && drainTimeoutMs > 0) await this.#handOver(drainTimeoutMs);
-    await this.#drain(drainTimeoutMs);
+    await this.#drain(drainTimeoutMs, () => handOver && this.confState.voters.length > 1 && this.#isAlone());
     this.#core.refuseNew();
     // After a failure nothing more can be flushed.
     await new Promise<void>((resolve) => this.#core.flush(() => resolve()));
@@ -457,10 +457,11 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     );
   }
 
-  async #drain(timeoutMs: number): Promise<void> {
+  /** `isCutOff` ends the wait early: without another voter, nothing more commits. */
+  async #drain(timeoutMs: number, isCutOff: () => boolean): Promise<void> {
     const until = this.#clock.now() + timeoutMs;
     let wasIdle = false;
-    while (this.#core.failure === null && this.#clock.now() < until) {
+    while (this.#core.failure === null && this.#clock.now() < until && !isCutOff()) {
       const idle = this.#core.pendingRequests === 0;
       if (idle && wasIdle) return;
       wasIdle = idle;
