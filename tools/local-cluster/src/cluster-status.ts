@@ -45,8 +45,7 @@ interface StatusAnswer {
  */
 export async function readClusterStatus(plans: readonly MemberPlan[]): Promise<MemberStatus[] | undefined> {
   const clientUrls = plans.map(({ clientUrl }) => clientUrl);
-  const lists = await Promise.all(clientUrls.map((url) => post<MemberListAnswer>(url, '/v3/cluster/member/list')));
-  const members = lists.find((list) => list?.members !== undefined)?.members;
+  const members = await readMembers(clientUrls);
   if (members === undefined) return undefined;
   const statuses = await Promise.all(
     members.map(async (member): Promise<MemberStatus> => {
@@ -64,6 +63,15 @@ export async function readClusterStatus(plans: readonly MemberPlan[]): Promise<M
   );
   const standbys = (await readStandbys(clientUrls)).filter(({ name }) => statuses.every((each) => each.name !== name));
   return [...statuses.sort(byName), ...standbys.sort(byName)];
+}
+
+/** Asks one endpoint at a time: a learner that is catching up would answer late, and warn of a slow call. */
+async function readMembers(clientUrls: readonly string[]): Promise<MemberListAnswer['members']> {
+  for (const url of clientUrls) {
+    const list = await post<MemberListAnswer>(url, '/v3/cluster/member/list');
+    if (list?.members !== undefined) return list.members;
+  }
+  return undefined;
 }
 
 async function readStandbys(clientUrls: readonly string[]): Promise<MemberStatus[]> {
