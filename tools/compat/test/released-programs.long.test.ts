@@ -7,6 +7,10 @@ import { runTests, setUpPrograms } from '../src/released-programs.js';
 
 /** The tests that fail, by file and exact title, with the reason. An entry whose test passes is an error too. */
 const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
+  // A restore never guesses which of two concurrent timelines was a drill.
+  'packages/backup/test/branches.test.ts': [
+    'a drill never locks out production, and a restore asks until production has outlived it',
+  ],
   // It reads sources.
   'packages/client/test/types.test.ts': [
     'every message that a call answers with can be named by a program that has only this package',
