@@ -131,6 +131,19 @@ describe('a collection', () => {
     expect(await soundIds(store)).toEqual([...ids(1, 9), 39, ...ids(41, 56)]);
   });
 
+  it('takes the sparsest files, and stops once the unused bytes are a third of those in use', async () => {
+    const disk = new MemoryDisk();
+    const store = await open(disk);
+    for (const id of ids(0, 44)) await writeBatch(store, puts([2 * id, 2 * id + 1], MIB), true);
+    // Of eight values each, the first five files keep five, and the next five keep four.
+    const isDeleted = (id: number): boolean => id < 80 && id % 8 < (id < 40 ? 3 : 4);
+    await writeBatch(store, deletions(ids(0, 88).filter(isDeleted)), true);
+    await store.collector.collectIfDue(53 * MIB);
+    const numbers = disk.files.names(FOLDER).map((name) => Number.parseInt(name, 10));
+    expect(numbers.filter((number) => number <= 10)).toEqual([1, 2, 3, 4, 5]);
+    expect(await soundIds(store)).toEqual(ids(0, 88).filter((id) => !isDeleted(id)));
+  });
+
   it('keeps a file for the snapshots and cursors that were opened before', async () => {
     const disk = new MemoryDisk();
     const store = await open(disk);

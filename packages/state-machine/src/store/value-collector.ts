@@ -15,14 +15,18 @@ const RECORDS_A_STEP = 1024;
 /** A collection is due when this much is unused, in bytes and as a part of what is in use. */
 const DUE_BYTES = 32 * MIB;
 const DUE_PART = 1 / 2;
-/** It then takes the files of which this part is unused. So it leaves a third of what is in use at most. */
-const UNUSED_PART = 1 / 4;
+/** It then takes the sparsest files, until the unused bytes are at most this part of what is in use. */
+const LEFT_PART = 1 / 3;
+/** It also takes every file of which no more than this part is in use. */
+const SPARSE_PART = 1 / 4;
 /** Smaller files are joined, so that their number does not grow with that of defragmentations. */
 const SMALL_FILE_BYTES = MIN_FILE_BYTES / 8;
-/** Files are deleted at the end of a round, which moves at most this part of all bytes. */
+/** Files are deleted at the end of a round, which moves at most this part of all bytes, or `DUE_BYTES`. */
 const ROUND_PART = 1 / 8;
 /** For what is written meanwhile. */
 const SPARE_BYTES = 4 * MIB;
+/** Values are gathered up to this size, since each rewrite takes two syncs. */
+const REWRITE_BYTES = MIB;
 const SKIPPED_CALLS = 16;
 /** A file is truncated by whole segments. A value belongs to the segment in which it starts. */
 const SEGMENT_BYTES = MIB;
@@ -77,7 +81,7 @@ export class ValueCollector {
     if (unusedBytes < Math.max(this.#leftBytes + DUE_BYTES, usedBytes * DUE_PART)) return;
     await this.#inTurn(async () => {
       this.#skippedCalls = SKIPPED_CALLS;
-      this.#leftBytes = Math.max(0, unusedBytes - (await this.#collect(UNUSED_PART)));
+      this.#leftBytes = Math.max(0, unusedBytes - (await this.#collect(usedBytes * LEFT_PART)));
       this.#skippedCalls = 0;
     });
   }
@@ -93,17 +97,15 @@ export class ValueCollector {
   }
 
   /** Resolves with the bytes that it has given back. */
-  async #collect(unusedPart: number): Promise<number> {
+  async #collect(maxLeftBytes: number): Promise<number> {
     this.#kept.clear();
-    const isWorthIt = ({ bytes, fileBytes }: Use): boolean =>
-      fileBytes - bytes > fileBytes * unusedPart || fileBytes < SMALL_FILE_BYTES;
     // The emptiest first: they make room for the others.
-    const uses = (await this.#uses()).filter(isWorthIt).sort((a, b) => a.bytes - b.bytes);
+    const uses = worthEmptying(await this.#uses(), maxLeftBytes).sort((a, b) => a.bytes - b.bytes);
     for (let waiting = uses; waiting.length > 0; ) {
       const emptied = await this.#emptySome(waiting);
       waiting = waiting.filter((use) => !emptied.includes(use));
     }
-    return sum(uses.filter(({ file }) => !this.#kept.has(file)).map(({ bytes, fileBytes }) => fileBytes - bytes));
+    return sum(uses.filter(({ file }) => !this.#kept.has(file)).map(unusedBytesOf));
   }
 
   async #moveToFiles(): Promise<void> {
@@ -166,7 +168,7 @@ export class ValueCollector {
         return [sparsest];
       }
       this.#demand(smallest.bytes, usable);
-      round = firstWithin(waiting, Math.min(usable / 2, files.bytes * ROUND_PART));
+      round = firstWithin(waiting, Math.min(usable / 2, Math.max(files.bytes * ROUND_PART, DUE_BYTES)));
       const numbers = new Set(round.map(({ file }) => file));
       await this.#moveOut(round, ({ file }) => numbers.has(file));
     }
@@ -236,7 +238,12 @@ export class ValueCollector {
     const { files, prefix, rewrite } = this.deps;
     for await (const stored of this.#stored(range)) {
       for (let rest = stored.filter(isMoved); rest.length > 0; ) {
-        const records = await readValues(files, prefix, rest);
+        let records: readonly StoreRecord[] = [];
+        for (let bytes = 0; bytes < REWRITE_BYTES && records.length < rest.length; ) {
+          const read = await readValues(files, prefix, rest.slice(records.length));
+          bytes += sum(read.map(({ value }) => value.length));
+          records = records.concat(read);
+        }
         await rewrite(records, rest);
         rest = rest.slice(records.length);
       }
@@ -270,6 +277,24 @@ export class ValueCollector {
     this.#last = last;
     return done;
   }
+}
+
+/** Prefers sparse files, since they free the most for each byte that is moved. */
+function worthEmptying(uses: readonly Use[], maxLeftBytes: number): Use[] {
+  const density = ({ bytes, fileBytes }: Use): number => bytes / Math.max(1, fileBytes);
+  let leftBytes = sum(uses.map(unusedBytesOf));
+  return uses
+    .toSorted((a, b) => density(a) - density(b))
+    .filter((use) => {
+      const isWorthIt = leftBytes > maxLeftBytes || density(use) <= SPARSE_PART || use.fileBytes < SMALL_FILE_BYTES;
+      if (isWorthIt) leftBytes -= unusedBytesOf(use);
+      return isWorthIt;
+    });
+}
+
+/** A corrupt pointer may claim more bytes than the file has. */
+function unusedBytesOf({ bytes, fileBytes }: Use): number {
+  return Math.max(0, fileBytes - bytes);
 }
 
 /** At least one of the groups must have a value. */

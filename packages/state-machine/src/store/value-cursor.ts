@@ -7,7 +7,7 @@ import type { ValueFiles } from './value-files.js';
 /** No more is read for one call, unless a single value is longer. */
 const STEP_BYTES = 256 * 1024;
 /** Reading past so many unused bytes costs less than another read. */
-const MAX_GAP_BYTES = 16 * 1024;
+const MAX_GAP_BYTES = 64 * 1024;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: readonly StoreRecord[] = [];
 
