@@ -41,10 +41,15 @@ export class WireWriter {
 
   /** Returns the bytes since the last `take`; they belong to the caller. */
   take(): Uint8Array {
-    const buf = this.buf;
-    const taken = new Uint8Array(buf.buffer, buf.byteOffset + this.start, this.pos - this.start);
+    const taken = this.peek();
     this.start = this.pos;
     return taken;
+  }
+
+  /** Returns a view of the bytes since the last `take`. After `discard` or `truncate`, new writes overwrite it. */
+  peek(): Uint8Array {
+    const buf = this.buf;
+    return new Uint8Array(buf.buffer, buf.byteOffset + this.start, this.pos - this.start);
   }
 
   /** Discards the bytes since the last `take`. */

@@ -159,6 +159,8 @@ export abstract class GrpcCall implements Call, StreamListener {
       this.fail(new RpcError(StatusCode.DEADLINE_EXCEEDED, etcdErrors.deadlineExceeded.text));
       this.#gone();
     });
+    // Node then keeps the timer list between calls. The socket keeps the process alive.
+    this.#deadline?.unref();
   }
 
   #gone(): void {

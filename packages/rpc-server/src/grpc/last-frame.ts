@@ -9,6 +9,7 @@ import {
   WatchResponse,
   WireWriter,
 } from '@understudy/protocol';
+import { MAX_COPIED_BYTES } from '../http2/frame-buffer.js';
 
 /** Longer frames are not kept. */
 const MAX_KEPT_BYTES = 64 * 1024;
@@ -33,7 +34,7 @@ export class LastFrame {
     return frame;
   }
 
-  /** Null if the message must be encoded. */
+  /** Null if the message must be encoded. The frame must be sent before the next call. */
   reuse(type: MessageType<object>, message: object): Uint8Array | null {
     if (message === this.#message) return this.#frame;
     if (type !== (WatchResponse as MessageType<object>) || this.#message === null) return null;
@@ -45,6 +46,7 @@ export class LastFrame {
     if (!differOnlyInId(last, response)) return null;
     this.#withoutId ??= WatchResponse.encode({ ...last, watchId: 0 });
     const writer = this.#writer;
+    writer.discard();
     writer.reserve(GRPC_PREFIX_BYTES + this.#withoutId.length + MAX_ID_FIELD_BYTES);
     writer.byte(0);
     writer.uint32le(0);
@@ -52,7 +54,7 @@ export class LastFrame {
     // Protobuf allows fields in any order.
     writer.byte(WATCH_ID_TAG);
     writer.wide64(response.watchId);
-    const frame = writer.take();
+    const frame = writer.length <= MAX_COPIED_BYTES ? writer.peek() : writer.take();
     // The length is big-endian, and three bytes hold that of a kept frame.
     const bytes = frame.length - GRPC_PREFIX_BYTES;
     frame[2] = bytes >>> 16;

@@ -2,12 +2,14 @@
  * The frames that leave a connection in its next write. Short pieces of data of one stream share a frame, which spares
  * the client some work for each message. Long ones go to the socket as they are, without a copy.
  */
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WireWriter } from '@understudy/protocol';
 import { FRAME_HEADER_BYTES, FrameType, MAX_FRAME_BYTES, writeFrameHeader } from './http2-frames.js';
 
 const SLAB_BYTES = 64 * 1024;
-const MAX_COPIED_BYTES = 8 * 1024;
+/** Data up to this length is copied, so that the sender may reuse its memory. */
+export const MAX_COPIED_BYTES = 8 * 1024;
 const MAX_UNCOPIED_BYTES = 256 * 1024;
 
 export class FrameBuffer {
@@ -30,7 +32,7 @@ export class FrameBuffer {
     return this.writer.length > SLAB_BYTES || this.#uncopiedBytes > MAX_UNCOPIED_BYTES;
   }
 
-  /** The bytes must fit into a frame, and must not change. */
+  /** The bytes must fit into a frame, and must not change if they are too long to be copied. */
   data(streamId: number, bytes: Uint8Array): void {
     const { writer } = this;
     if (bytes.length > MAX_COPIED_BYTES) {
@@ -57,11 +59,11 @@ export class FrameBuffer {
   /** Empties the buffer. A socket that has ended gets nothing. */
   writeTo(socket: Duplex): void {
     const isOpen = !socket.destroyed && !socket.writableEnded;
-    const last = this.#take();
-    if (this.#uncopiedBytes === 0) {
-      if (isOpen) socket.write(last);
+    if (isOpen && this.#uncopiedBytes === 0) {
+      this.#writeCopied(socket);
       return;
     }
+    const last = this.#take();
     const before = this.#before;
     this.#before = [];
     this.#uncopiedBytes = 0;
@@ -70,6 +72,18 @@ export class FrameBuffer {
     for (const piece of before) socket.write(piece);
     if (last.length > 0) socket.write(last);
     socket.uncork();
+  }
+
+  /** Reuses the memory if the kernel has taken all bytes. Other kinds of streams may keep what they have accepted. */
+  #writeCopied(socket: Duplex): void {
+    if (!(socket instanceof Socket)) {
+      socket.write(this.#take());
+      return;
+    }
+    this.#lastStreamId = 0;
+    socket.write(this.writer.peek());
+    if (socket.writableLength === 0) this.writer.discard();
+    else this.writer.take();
   }
 
   #take(): Uint8Array {

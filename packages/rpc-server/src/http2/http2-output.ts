@@ -5,7 +5,7 @@
  */
 import type { Duplex } from 'node:stream';
 import { GRPC_PREFIX_BYTES, type MessageType } from '@understudy/protocol';
-import { FrameBuffer } from './frame-buffer.js';
+import { FrameBuffer, MAX_COPIED_BYTES } from './frame-buffer.js';
 import { ConnectionError, ErrorCode } from './http2-errors.js';
 import {
   DEFAULT_WINDOW_BYTES,
@@ -190,7 +190,7 @@ export class Http2Output {
       this.#writeData(stream, bytes);
       return;
     }
-    stream.pending.push(bytes);
+    stream.pending.push(bytes.length <= MAX_COPIED_BYTES ? Buffer.from(bytes) : bytes);
     stream.pendingBytes += bytes.length;
     this.pendingBytes += bytes.length;
     this.pump(stream);
