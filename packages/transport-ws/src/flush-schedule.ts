@@ -8,7 +8,6 @@ export interface Flushable {
 
 export class FlushSchedule {
   #dirty: Flushable[] = [];
-  #flushing: Flushable[] = [];
 
   add(stream: Flushable): void {
     if (this.#dirty.length === 0) process.nextTick(this.#run);
@@ -17,9 +16,7 @@ export class FlushSchedule {
 
   readonly #run = (): void => {
     const streams = this.#dirty;
-    this.#dirty = this.#flushing;
-    this.#flushing = streams;
+    this.#dirty = [];
     for (let i = 0; i < streams.length; i += 1) (streams[i] as Flushable).flush();
-    streams.length = 0;
   };
 }

@@ -132,7 +132,7 @@ export class LaneStream {
       this.#counters.messagesOut += 1;
       from = to;
     }
-    frames.length = 0;
+    this.#queue = [];
     this.#queuedBytes = 0;
   }
 

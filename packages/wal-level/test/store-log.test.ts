@@ -143,6 +143,16 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
   });
 
   describe('memory', () => {
+    test.each([3, 5])('evicting through entry %i frees its memory, and all entries can still be read', (index) => {
+      const { process, log } = opened();
+      process.append(appendOf(1, 5));
+      log.evictThrough(index);
+      process.append(appendOf(6, 1));
+      expect(log.entries(index, 7, 1 << 20)).toBe('pending');
+      expect(log.entries(index + 1, 7, 1 << 20)).toHaveLength(6 - index);
+      expect(readWhole(process)).toEqual(appendOf(1, 6).entries);
+    });
+
     test('older entries are pending until fetched, but their terms need no fetch', () => {
       const { process, log } = opened({ tailBytes: 64 * 1024 });
       for (let first = 1; first < 2000; first += 100)

@@ -115,7 +115,7 @@ export class Applier<Result, Local> {
     }
     const last = (entries[entries.length - 1] as Entry).index;
     const durable = this.deps.log.lastIndex();
-    assert(last <= durable, `entry ${last} is to be applied; the log is durable to ${durable}`);
+    if (last > durable) assert.fail(`entry ${last} is to be applied; the log is durable to ${durable}`);
     this.#queue.push(message);
   }
 
@@ -172,7 +172,7 @@ export class Applier<Result, Local> {
 
   /** False if the entry needs another turn. */
   #apply(entry: Entry): boolean {
-    assert(entry.index === this.applied + 1, `entry ${entry.index} is to be applied after ${this.applied}`);
+    if (entry.index !== this.applied + 1) assert.fail(`entry ${entry.index} is to be applied after ${this.applied}`);
     // Once a removal is applied, that voter may be switched off: a restart must not need it to learn of the commit.
     this.#awaitsSync = entry.type !== EntryType.Normal && !this.deps.ensureCommitSynced(entry.index);
     if (this.#awaitsSync) return false;
@@ -194,7 +194,8 @@ export class Applier<Result, Local> {
   }
 
   #applyCommand(entry: Entry): boolean {
-    assert(isProposal(entry.data), `entry ${entry.index} has a payload of version ${entry.data[0]}, not known here`);
+    if (!isProposal(entry.data))
+      assert.fail(`entry ${entry.index} has a payload of version ${entry.data[0]}, not known here`);
     const { proposals, stateMachine } = this.deps;
     const proposal = proposals.find(entry.data);
     let result: Result;

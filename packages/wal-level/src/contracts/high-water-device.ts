@@ -27,7 +27,8 @@ export interface Scheduler {
 
 export const systemScheduler: Scheduler = {
   now: () => performance.now(),
-  defer: (task) => queueMicrotask(task),
+  // `queueMicrotask` creates an async resource for each call.
+  defer: (task) => void Promise.resolve().then(task),
   after: (delayMs, task) => {
     const timer = setTimeout(task, delayMs);
     // A pending sync must not keep an otherwise idle process alive.

@@ -36,7 +36,7 @@ export class BatchPlan {
   }
 
   get lastIndex(): number {
-    return this.entries[this.entries.length - 1]?.index ?? this.#baseIndex;
+    return this.entries.at(-1)?.index ?? this.#baseIndex;
   }
 
   write(write: LogWrite): void {
@@ -79,8 +79,9 @@ export class BatchPlan {
 
   /** Makes `index` the next one to be appended. */
   #cutAt(index: number): void {
-    assert(index > this.#floorIndex, `entry ${index} to append, but the log begins after ${this.#floorIndex}`);
-    assert(index <= this.lastIndex + 1, `entry ${index} to append, but the log ends at ${this.lastIndex}`);
+    if (index <= this.#floorIndex)
+      assert.fail(`entry ${index} to append, but the log begins after ${this.#floorIndex}`);
+    if (index > this.lastIndex + 1) assert.fail(`entry ${index} to append, but the log ends at ${this.lastIndex}`);
     const planned = this.entries[0]?.index;
     if (planned !== undefined) this.entries.length = Math.max(0, index - planned);
   }

@@ -88,6 +88,10 @@ export class LogIndex {
     this.#state = state;
   }
 
+  evictThrough(index: number): void {
+    this.#tail.dropThrough(index);
+  }
+
   #restart(): void {
     this.#epoch += 1;
     this.#tail.clear();

@@ -18,7 +18,7 @@ import type { ResolvedLogOptions } from '../contracts/options.js';
 import { damagedError, toWalError, WalError } from '../contracts/wal-error.js';
 import { encodeHighWater, type HighWaterSlot } from '../records/high-water.js';
 import type { DirectoryIdentity } from '../records/identity.js';
-import type { LogPoint } from '../records/log-state.js';
+import { type LogPoint, withHardState } from '../records/log-state.js';
 import { MAX_HASH_BYTES } from '../records/snapshot-record.js';
 import { BatchEncoder, type EncodedBatch } from './batch-encoder.js';
 import { BatchPlan } from './batch-plan.js';
@@ -179,20 +179,19 @@ export class StoreLog implements RaftLog {
   append(write: LogWrite, done: Done): void {
     const { entries, snapshot, hardState } = write;
     const begin = this.#queuedFloorIndex;
-    assert(
-      snapshot === null || snapshot.index >= begin,
-      `snapshot at ${snapshot?.index}, but the log begins after ${begin}`,
-    );
-    const [floor, last] = snapshot === null ? [begin, this.#queuedLastIndex] : [snapshot.index, snapshot.index];
+    if (snapshot !== null && snapshot.index < begin)
+      assert.fail(`snapshot at ${snapshot.index}, but the log begins after ${begin}`);
+    const floor = snapshot?.index ?? begin;
+    const last = snapshot?.index ?? this.#queuedLastIndex;
     let bytes = 0;
     let end = last;
     const first = entries[0];
     if (first !== undefined) {
-      assert(first.index > floor, `entry ${first.index} to append, but the log begins after ${floor}`);
-      assert(first.index <= last + 1, `entry ${first.index} to append, but the log ends at ${last}`);
+      if (first.index <= floor) assert.fail(`entry ${first.index} to append, but the log begins after ${floor}`);
+      if (first.index > last + 1) assert.fail(`entry ${first.index} to append, but the log ends at ${last}`);
       let expected = first.index;
       for (const entry of entries) {
-        assert(entry.index === expected, `entry ${entry.index} in the place of ${expected}`);
+        if (entry.index !== expected) assert.fail(`entry ${entry.index} in the place of ${expected}`);
         expected += 1;
         bytes += entry.data.length;
       }
@@ -241,6 +240,11 @@ export class StoreLog implements RaftLog {
     this.#enqueue({ kind: 'compact', index }, index >= this.firstIndex(), 0, done);
   }
 
+  /** Frees the memory of the entries up to `index`. They stay on disk, and `fetch` loads them again. */
+  evictThrough(index: number): void {
+    this.#index.evictThrough(index);
+  }
+
   fetch(lo: number, hi: number, maxBytes: number, done: Done): void {
     const refusal = this.#refusal();
     if (refusal !== null) {
@@ -285,11 +289,13 @@ export class StoreLog implements RaftLog {
   #scheduleFlush(): void {
     if (this.#flushScheduled || this.#inFlight !== null) return;
     this.#flushScheduled = true;
-    this.#scheduler.defer(() => {
-      this.#flushScheduled = false;
-      if (this.#inFlight === null) this.#flush();
-    });
+    this.#scheduler.defer(this.#flushDeferred);
   }
+
+  readonly #flushDeferred = (): void => {
+    this.#flushScheduled = false;
+    if (this.#inFlight === null) this.#flush();
+  };
 
   #flush(): void {
     const writes = this.#queue.take();
@@ -312,7 +318,7 @@ export class StoreLog implements RaftLog {
   #moveCommit(plan: BatchPlan): void {
     const { state } = this.#index;
     if (plan.hardState !== null && plan.hardState.commit !== state.hardState.commit) {
-      this.#index.replaceState({ ...state, hardState: plan.hardState });
+      this.#index.replaceState(withHardState(state, plan.hardState));
       this.#commitUnsaved = true;
     }
     this.#acknowledge();

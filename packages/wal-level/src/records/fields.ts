@@ -24,7 +24,7 @@ export function readU32(from: Uint8Array, at: number): number {
 }
 
 export function writeNumber(into: Uint8Array, at: number, value: number): void {
-  writeU32(into, at, value % 0x1_0000_0000);
+  writeU32(into, at, value >>> 0);
   writeU32(into, at + 4, Math.floor(value / 0x1_0000_0000));
 }
 

@@ -45,6 +45,14 @@ export type HighWaterRead =
 
 const BODY_BYTES = 68;
 
+/** Every batch of a process has the same boot id, so it is decoded once. */
+let bootId = { hex: '', bytes: Buffer.alloc(0) };
+
+function bootIdBytes(hex: string): Uint8Array {
+  if (hex !== bootId.hex) bootId = { hex, bytes: Buffer.from(hex, 'hex') };
+  return bootId.bytes;
+}
+
 export function encodeHighWater(highWater: HighWater): Uint8Array {
   const body = smallBytes(BODY_BYTES);
   writeNumber(body, 0, highWater.counter);
@@ -56,7 +64,7 @@ export function encodeHighWater(highWater: HighWater): Uint8Array {
   writeNumber(body, 40, highWater.bootCount);
   body[48] = highWater.paranoid ? 1 : 0;
   body[49] = highWater.voteLost ? 1 : 0;
-  body.set(Buffer.from(highWater.systemBootId, 'hex'), 52);
+  body.set(bootIdBytes(highWater.systemBootId), 52);
   return frameRecord(RecordKind.HighWater, body);
 }
 

@@ -55,6 +55,12 @@ export const NEW_LOG_STATE: LogState = Object.freeze({
   recovery: null,
 });
 
+/** Without a spread, whose copies have another shape: every read of the log's bounds would be slower. */
+export function withHardState(state: LogState, hardState: HardState): LogState {
+  const { counter, anchor, last, snapshotIndex, installIndex, recovery } = state;
+  return { counter, hardState, anchor, last, snapshotIndex, installIndex, recovery };
+}
+
 const BODY_BYTES = 120;
 const RECOVERING = 1;
 const VOTE_PROVEN = 2;

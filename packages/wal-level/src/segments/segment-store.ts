@@ -92,7 +92,7 @@ export class SegmentStore implements LogStore {
       this.#defer(() => done(refusal));
       return;
     }
-    assert(!this.#writing, 'a batch was begun before the last one was done');
+    if (this.#writing) assert.fail('a batch was begun before the last one was done');
     this.#sequence += 1;
     const first = this.#takeFirst();
     const all = first.length === 0 ? writes : [...first, ...writes];

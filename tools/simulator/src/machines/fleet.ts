@@ -3,8 +3,9 @@
  * advances the time, and reports the state of the cluster.
  */
 import { EventEmitter } from 'node:events';
+import { promisify } from 'node:util';
 import type { ClusterView, Plan } from '@understudy/membership';
-import { type ConfState, type Entry, EntryType } from '@understudy/raft-core';
+import { type ConfState, EntryType } from '@understudy/raft-core';
 import type { LeaderChange } from '@understudy/raft-node';
 import type { Config, ReplicaSet } from '@understudy/server';
 import { WsTransport } from '@understudy/server/testing';
@@ -291,15 +292,18 @@ export class Fleet extends EventEmitter<FleetEvents> {
   /** The number of configuration changes in the leader's log. */
   async configEntries(): Promise<number> {
     const { log } = this.leading;
-    const [from, to] = [log.firstIndex(), log.lastIndex() + 1];
-    const fetched = new Promise<void>((resolve, reject) => {
-      log.fetch(from, to, LOG_BYTES, (error) => (error === null ? resolve() : reject(error)));
-    });
-    await this.done(fetched);
-    const entries = log.entries(from, to, LOG_BYTES);
-    if (!Array.isArray(entries)) throw new Error(`the log of the leader is not in memory: ${entries}`);
-    return (entries as readonly Entry[]).filter(({ data, type }) => type !== EntryType.Normal && data.length > 0)
-      .length;
+    const to = log.lastIndex() + 1;
+    let count = 0;
+    for (let from = log.firstIndex(); from < to; ) {
+      const entries = log.entries(from, to, LOG_BYTES);
+      if (entries === 'pending') await this.done(promisify(log.fetch).call(log, from, to, LOG_BYTES));
+      else if (typeof entries === 'string') throw new Error(`entry ${from} of the leader is ${entries}`);
+      else {
+        count += entries.filter(({ data, type }) => type !== EntryType.Normal && data.length > 0).length;
+        from += entries.length;
+      }
+    }
+    return count;
   }
 
   /** Sets the policy, as an operator does: `activeSize=3`. */
