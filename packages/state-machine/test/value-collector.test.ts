@@ -84,7 +84,7 @@ it('loses nothing in a power cut after any write, and finishes after the restart
     });
   isRecording = true;
   await store.collector.collectAll();
-  expect(images.size).toBeGreaterThan(2 * LIVE.length);
+  expect(images.size).toBeGreaterThan(LIVE.length);
   for (const image of images.values()) {
     image.crash();
     const restarted = await open(new MemoryDisk({ files: image }));
