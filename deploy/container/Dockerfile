@@ -26,6 +26,8 @@ COPY --from=build --chown=65532:65532 /volume/understudy /var/lib/understudy
 ENV PATH=/usr/local/bin
 # Node 24 would give new objects more room, which makes a busy member larger.
 ENV NODE_OPTIONS=--max-semi-space-size=16
+# Otherwise each thread keeps unused memory of its own.
+ENV MALLOC_ARENA_MAX=1
 USER 65532:65532
 WORKDIR /var/lib/understudy
 VOLUME /var/lib/understudy
