@@ -1,5 +1,5 @@
 import { Client } from '@understudy/client';
-import { type AddedRole, LadderService } from '@understudy/protocol';
+import { LadderService } from '@understudy/protocol';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { jsonCall } from './json-call.js';
@@ -94,7 +94,7 @@ describe('the policy', () => {
 });
 
 describe('members by understudy.v1', () => {
-  const add = (peerPort: number, role: AddedRole, promote = '') =>
+  const add = (peerPort: number, role: number, promote = '') =>
     client.call(methods.memberAdd, { peerUrls: [`http://127.0.0.1:${peerPort}`], role, promote, zone: 'z' });
 
   it('are added in the requested role, and listed with their actual one', async () => {
@@ -138,7 +138,7 @@ describe('members by understudy.v1', () => {
     });
     await expect(client.call(methods.memberPromote, { id: 99 })).rejects.toMatchObject({ code: 'NOT_FOUND' });
     await expect(add(1, 1)).rejects.toMatchObject({ message: expect.stringContaining('is a peer URL of') });
-    await expect(add(2, 9 as AddedRole)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+    await expect(add(2, 9)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     await expect(add(2, 1, 'sometimes')).rejects.toMatchObject({ message: expect.stringContaining("not 'sometimes'") });
     await expect(add(2, 0, 'auto')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     await expect(client.call(methods.drain, { id: 99, cancel: false })).rejects.toMatchObject({ code: 'NOT_FOUND' });

@@ -121,10 +121,10 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   /** Calls any unary method of the protocol with a message, and returns a message. */
   call<I extends object, O extends object>(
     method: MethodDescriptor<I, O, 'unary'>,
-    request: I,
+    request: I | WithOpenEnums<I>,
     options: CallOptions = NO_OPTIONS,
   ): Promise<O> {
-    return this.core.dispatcher.ask(method, request, options);
+    return this.core.dispatcher.ask(method, request as I, options);
   }
 
   /** The id of the cluster that calls go to; undefined until an endpoint has answered, unless `clusterId` was given. */
@@ -262,3 +262,6 @@ function parseEndpoints(texts: readonly string[], { hasUnixSockets = false }: Pl
   if (byUrl.size === 0) throw invalidArgument('endpoints: at least one is needed');
   return [...byUrl.values()];
 }
+
+/** On the wire, a field of an enum type may have any number. */
+type WithOpenEnums<Message> = { [Field in keyof Message]: Message[Field] extends number ? number : Message[Field] };
