@@ -2,9 +2,10 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { type Duplex, PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { FrameBuffer } from '../src/http2/frame-buffer.js';
-import { FrameType, frame } from './http2-peer.js';
+import { Flag } from '../src/http2/http2-frames.js';
+import { FrameType, frame, Http2Peer, REQUEST, uint32 } from './http2-peer.js';
 
 /** Writes different frames until the stream has a backlog, and returns them. */
 function overfill(stream: Duplex): Buffer {
@@ -32,4 +33,20 @@ it('does not overwrite frames that wait in a full socket', async () => {
 it('does not overwrite frames that an in-memory stream has accepted', async () => {
   const stream = new PassThrough();
   expect(overfill(stream).equals(await buffer(stream))).toBe(true);
+});
+
+it('lets a sender reuse short data that waits for the window', async () => {
+  const peer = new Http2Peer().greet();
+  onTestFinished(() => void peer.socket.end());
+  const letters = [...'abcdefghijklmnopqrstuvwxyz'];
+  peer.serve = (stream) => {
+    const reused = Buffer.alloc(5000);
+    for (const letter of letters) stream.sendData(reused.fill(letter));
+  };
+  const windowUpdates = [0, 1].map((id) => frame(FrameType.WINDOW_UPDATE, 0, id, uint32(1_000_000)));
+  peer.send(frame(FrameType.HEADERS, Flag.END_HEADERS, 1, REQUEST), ...windowUpdates);
+  const received = (): string =>
+    peer.receivedFrames.map(({ type, body }) => (type === FrameType.DATA ? body : '')).join('');
+  await vi.waitUntil(() => received().length === letters.length * 5000);
+  expect(received().replace(/(.)\1+/g, '$1')).toBe(letters.join(''));
 });

@@ -75,7 +75,10 @@ export class Http2Stream {
     if (end) this.#connection.finish(this);
   }
 
-  /** Returns false if too much waits to be sent: wait for `onWritable`. `bytes` is not copied, and must not change. */
+  /**
+   * Returns false if too much waits to be sent: wait for `onWritable`. Beyond `MAX_COPIED_BYTES`, `bytes` is not copied,
+   * and must not change.
+   */
   sendData(bytes: Uint8Array): boolean {
     if (this.closed || this.localEnded) return false;
     if (bytes.length > 0) this.#connection.output.data(this, bytes);
