@@ -34,6 +34,7 @@ async function forwarded(options: ServerOptions = {}) {
   const session = connectHttp2(await listen(createServer({ noDelay: true }, (socket) => forwarding.accept(socket))));
   onTestFinished(() => session.destroy());
   return {
+    session,
     async open(path = '/call', headers = {}) {
       const near = openCall(session, { path }, headers);
       const [far, received] = (await once(member, 'call')) as [ServerHttp2Stream, object];
@@ -79,4 +80,28 @@ it('an echo may be longer than all windows', async () => {
   far.pipe(far);
   const body = Buffer.alloc(5 * 1024 * 1024, 'abcdefg');
   expect(body.equals(await buffer(near.end(body)))).toBe(true);
+});
+
+const MESSAGE = Buffer.concat([Uint8Array.of(0, 0, 0, 1, 0), Buffer.alloc(256)]);
+
+/** The member sends a whole message and so many bytes of another, and disconnects. */
+async function lostAfter(bytes: number) {
+  const { open, session } = await forwarded();
+  const { near, far } = await open('/call', { 'content-type': 'application/grpc' });
+  far.respond();
+  far.write(Buffer.concat([MESSAGE, MESSAGE.subarray(0, bytes)]));
+  await once(near, 'data');
+  far.session?.destroy();
+  return new Promise((resolve) => {
+    near.on('error', () => undefined).on('trailers', (trailers) => resolve(`status ${trailers['grpc-status']}`));
+    session.on('close', () => resolve('a lost connection'));
+  });
+}
+
+it.each([
+  [0, 'status 14'],
+  [3, 'a lost connection'],
+  [100, 'a lost connection'],
+])('if the member is lost after %i bytes of a message, the client sees %s', async (bytes, outcome) => {
+  expect(await lostAfter(bytes)).toBe(outcome);
 });

@@ -123,9 +123,11 @@ class ForwardedClient implements Http2Host {
       this.#refuse(stream, headers).catch(this.#deps.onDefect);
       return;
     }
-    const forwarded = new ForwardedStream(stream, headers, markOf(this.#deps), (text) =>
-      unavailable(stream, headers, text),
-    );
+    const forwarded = new ForwardedStream(stream, headers, markOf(this.#deps), (text) => {
+      // Clients report a status within a message as an internal error, but retry after a lost connection.
+      if (forwarded.answer.isWithinMessage && isGrpcContentType(headers['content-type'])) this.close();
+      else unavailable(stream, headers, text);
+    });
     const known = this.#upstream;
     const { member, dialled } = known !== null && this.#isCurrent(known, first) ? known : this.#dial(first, targets);
     const begin = (to: Http2Client | null): void => {

@@ -8,8 +8,11 @@ import type { ClientRequest, FieldSink, Http2Client } from '../http2/http2-clien
 import { ErrorCode } from '../http2/http2-errors.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
+import { MessageBoundary } from './message-boundary.js';
 
 export class ForwardedStream implements ClientRequest {
+  /** How far the answer has been forwarded, if it is gRPC. */
+  readonly answer = new MessageBoundary();
   readonly #stream: Http2Stream;
   readonly #headers: HeaderMap;
   /** The value of `FORWARDED_HEADER`. */
@@ -103,6 +106,7 @@ export class ForwardedStream implements ClientRequest {
   }
 
   onData(chunk: Buffer): void {
+    this.answer.push(chunk);
     if (!this.#stream.sendData(chunk)) this.#call?.pauseReading();
   }
 
