@@ -15,12 +15,9 @@ export function followClusterVersion(member: Member, { log, life }: Pick<OpenMem
     raising = true;
     try {
       await log.raiseFormat(state.ladder.version);
-      // This run created the directory, so no earlier release has ever opened it.
-      if (life.bootCount === 1) return;
-      logger.info(
-        { version: state.version },
-        'the cluster has a new version: earlier releases no longer open this data directory',
-      );
+      // No earlier release has ever opened a directory that this run created.
+      const effect = life.bootCount === 1 ? '' : ': earlier releases no longer open this data directory';
+      logger.info({ version: state.version }, `the cluster has a new version${effect}`);
     } catch (error) {
       logger.warn({ err: error }, 'could not mark the data directory with the version of the cluster');
     } finally {
