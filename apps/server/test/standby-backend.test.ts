@@ -369,10 +369,11 @@ describe('the client port of a standby, over HTTP/2', () => {
     }
 
     it('and ends a watch with UNAVAILABLE when there are none, so that its client opens it again', async () => {
+      const message = '\0\0\0\0\x05event';
       const line = await lineTo((await grpcMember()).url);
       const watch = session(await standby('auto', [line.url])).request(GRPC);
-      watch.write('before');
-      expect(String((await once(watch, 'data'))[0])).toBe('before');
+      watch.write(message);
+      expect(String((await once(watch, 'data'))[0])).toBe(message);
       const far = await line.far;
       for (let checks = 0; checks < 5; checks += 1) {
         const answered = once(far, 'data');
@@ -380,8 +381,8 @@ describe('the client port of a standby, over HTTP/2', () => {
         await answered;
         await turn();
       }
-      watch.write('after');
-      expect(String((await once(watch, 'data'))[0])).toBe('after');
+      watch.write(message);
+      expect(String((await once(watch, 'data'))[0])).toBe(message);
       await line.cut();
       const ended = once(watch, 'trailers');
       vi.advanceTimersByTime(LIFE_CHECK_MS);
