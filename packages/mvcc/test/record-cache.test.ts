@@ -46,6 +46,18 @@ test.each([
   expect(entries.filter((entry) => cache.view(entry) !== null)).toEqual(entries.slice(-kept));
 });
 
+test('a long record is cached when it is read, and not when it is written', () => {
+  const keys = new KeyTable();
+  const cache = new RecordCache(keys, { cacheBytes: 1 << 20 });
+  const record = new Uint8Array(20_000).fill(7);
+  const entry = keys.add('key');
+  entry.set(1, 0, 1, 1, 0, record.length);
+  cache.add(entry, record, 'write');
+  expect(cache.view(entry)).toBeNull();
+  cache.add(entry, record, 'read');
+  expect(cache.view(entry)).toEqual(record);
+});
+
 test('a cache of 0 bytes contains nothing', () => {
   const keys = new KeyTable();
   const cache = new RecordCache(keys, { cacheBytes: 0 });

@@ -10,6 +10,8 @@ import type { KeyTable } from '../key-index/key-table.js';
 
 /** Records above 1/16 of the block are not cached: they would evict too many others. */
 const LARGEST_SHARE = 16;
+/** Longer records are cached only once they are read. Copying every written one costs more than the reads that it saves. */
+const MAX_WRITTEN_BYTES = 16 * 1024;
 const GROWTH = 1.25;
 /** An offset has 32 bits in the index. */
 const MAX_BYTES = 2 ** 32 - 1;
@@ -46,6 +48,7 @@ export class RecordCache {
   /** `record` must be the newest version of a live key. */
   add(entry: KeyEntry, record: Uint8Array, cause: 'read' | 'write'): void {
     if (record.length * LARGEST_SHARE > this.bytes) return;
+    if (cause === 'write' && record.length > MAX_WRITTEN_BYTES) return;
     this.readExcess += cause === 'read' ? record.length : -record.length;
     if (this.head + record.length > this.bytes) this.growOrWrap(record.length);
     this.block ??= new Uint8Array(this.bytes);
