@@ -12,9 +12,13 @@ const VERSION = 1;
 const PROPOSER_AT = 1;
 const RUN_AT = 8;
 const SEQUENCE_AT = 12;
+const SLAB_BYTES = 64 * 1024;
 
 export class ProposalHeader {
   readonly #prefix: Uint8Array;
+  /** Payloads are cut from it, up to `#slabUsed` so far. */
+  #slab = Buffer.alloc(0);
+  #slabUsed = 0;
 
   constructor(
     readonly proposer: number,
@@ -30,7 +34,7 @@ export class ProposalHeader {
 
   /** 1 <= sequence < 2^48. */
   encode(sequence: number, data: Uint8Array): Uint8Array {
-    const bytes = Buffer.allocUnsafe(PROPOSAL_HEADER_BYTES + data.length);
+    const bytes = this.#allocate(PROPOSAL_HEADER_BYTES + data.length);
     bytes.set(this.#prefix, 0);
     let rest = sequence;
     for (let i = SEQUENCE_AT; i < PROPOSAL_HEADER_BYTES; i++) {
@@ -46,6 +50,20 @@ export class ProposalHeader {
     const prefix = this.#prefix;
     for (let i = PROPOSER_AT; i < SEQUENCE_AT; i++) if (payload[i] !== prefix[i]) return 0;
     return sequenceOf(payload);
+  }
+
+  /**
+   * Not from Node's pool. An entry stays in memory while a member lacks it, and would keep a whole block of the pool alive
+   * that other requests have filled.
+   */
+  #allocate(length: number): Uint8Array {
+    if (length > SLAB_BYTES / 4) return Buffer.allocUnsafeSlow(length);
+    if (this.#slabUsed + length > this.#slab.length) {
+      this.#slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
+      this.#slabUsed = 0;
+    }
+    this.#slabUsed += length;
+    return this.#slab.subarray(this.#slabUsed - length, this.#slabUsed);
   }
 }
 
