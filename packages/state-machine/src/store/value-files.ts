@@ -17,7 +17,7 @@ const FILES_OF_ONE_SIZE = 16;
 export const MIN_FILE_BYTES = 8 * MIB;
 const MAX_FILE_BYTES = 1024 * MIB;
 /** Each run is one write with a sync. This is more than most flushes have. */
-const RUN_BYTES = 2 * MIB;
+const RUN_BYTES = 3 * MIB;
 const NO_BYTES = new Uint8Array(0);
 
 export function fileName(number: number): string {

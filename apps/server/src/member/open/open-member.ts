@@ -83,7 +83,7 @@ const CACHE_SHARE = 1 / 8;
  * and a start applies again what was not flushed.
  */
 const FLUSH_ENTRIES = 1500;
-const FLUSH_BYTES = 1024 * 1024;
+const FLUSH_BYTES = 2 * 1024 * 1024;
 
 /** A proposal may be larger than its request by half: for the structure of a transaction, and headers. */
 const PROPOSAL_HEADROOM = 1.5;
