@@ -18,6 +18,7 @@ import { STEP_READS, type Steps } from '../state/long-change.js';
 import { READ_WORK, TimeSlice } from '../state/time-slice.js';
 import type { Segment } from '../state/unflushed-log.js';
 import { Change } from './change.js';
+import { shapesOf } from './shapes.js';
 import { type Watch, Watcher, type WatchRequest, type WatchSink } from './watcher.js';
 import { WatcherGroup } from './watcher-group.js';
 
@@ -35,6 +36,7 @@ interface LongRevision {
 }
 
 export class WatchHub {
+  readonly shapes: readonly object[];
   readonly behind = new WatcherGroup();
   /** Those of them that get the history that is being read. None joins it later. */
   readonly reading = new Set<Watcher>();
@@ -61,6 +63,7 @@ export class WatchHub {
     /** The host repairs damaged records. Otherwise their errors are thrown. */
     private readonly awaitsRepairs = false,
   ) {
+    this.shapes = shapesOf(state);
     this.notified = state.revision;
     this.slice = new TimeSlice(state.now, NOTIFY_MS);
   }

@@ -13,6 +13,15 @@ export const MAX_NESTING = 100;
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export class WireReader {
+  /** Must stay alive: see CONTRIBUTING.md. */
+  static readonly shape = new WireReader(EMPTY_BYTES);
+  static {
+    const { shape } = WireReader;
+    shape.pos = 2 ** 32;
+    shape.low = 2 ** 32;
+    shape.high = 2 ** 32;
+  }
+
   readonly end: number;
   pos = 0;
   private readonly buf: Uint8Array;

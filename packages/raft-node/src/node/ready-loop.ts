@@ -16,11 +16,13 @@ import { REFUSAL_CODES } from '../requests/leader-requests.js';
 import type { PendingProposal } from '../requests/pending-proposals.js';
 import type { NodeComponents } from './node-components.js';
 import type { NodeEffects } from './node-effects.js';
+import { shapesOf } from './shapes.js';
 
 /** The most Readys in one turn; the rest waits for the next one. */
 const MAX_READYS = 16;
 
 export class ReadyLoop<Result, Local> {
+  readonly shapes: readonly object[];
   // The state in the last Ready of the core.
   #leader = 0;
   #state: StateType = StateType.Follower;
@@ -33,7 +35,9 @@ export class ReadyLoop<Result, Local> {
     private readonly components: NodeComponents<Result, Local>,
     private readonly effects: Pick<NodeEffects, 'leaderChanged'>,
     private readonly options: Pick<ResolvedOptions, 'id' | 'maxAppendBytes'>,
-  ) {}
+  ) {
+    this.shapes = shapesOf(components);
+  }
 
   /** True when there is more to do: another turn is needed. */
   run(): boolean {

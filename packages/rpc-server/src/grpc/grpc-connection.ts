@@ -27,6 +27,8 @@ export class GrpcConnection implements Http2Host {
   /** The name in the client's certificate, if the client had to show one. */
   readonly commonName: string | undefined;
   readonly client: string;
+  /** The last call with a short request, which keeps the shapes of calls and streams alive: see CONTRIBUTING.md. */
+  shape: GrpcCall | null = null;
   readonly #connection: Http2Connection;
   readonly #keepAlive: KeepAlive;
   readonly #maxCalls: number;

@@ -15,6 +15,9 @@ const goodNames = new Set<string>();
 const MAX_GOOD_NAMES = 1000;
 
 export class HeaderList {
+  /** Must stay alive: see CONTRIBUTING.md. */
+  static readonly shape = new HeaderList(new Set(), 0);
+
   readonly map: Record<string, string | undefined> = Object.create(null);
   readonly #pseudoNames: ReadonlySet<string>;
   readonly #maxBytes: number;

@@ -9,6 +9,7 @@ import { encodeState, type LogPoint, type LogState } from '../records/log-state.
 import { ENTRY_HEADER_BYTES, writeEntry } from '../records/record.js';
 import { encodeInstall, encodeSnapshot } from '../records/snapshot-record.js';
 import type { BatchPlan } from './batch-plan.js';
+import { shapes } from './shapes.js';
 
 /** Memory for larger batches is not kept. */
 const MAX_KEPT_BYTES = 1024 * 1024;
@@ -22,6 +23,7 @@ export interface EncodedBatch {
 }
 
 export class BatchEncoder {
+  readonly shapes = shapes();
   #memory = new Uint8Array(64 * 1024);
 
   /**
