@@ -13,6 +13,14 @@ export const MAX_NESTING = 100;
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export class WireReader {
+  readonly end: number;
+  pos = 0;
+  private readonly buf: Uint8Array;
+  // halves of the varint read last
+  private low = 0;
+  private high = 0;
+  private depth = 0;
+
   /** Must stay alive: see CONTRIBUTING.md. */
   static readonly shape = new WireReader(EMPTY_BYTES);
   static {
@@ -21,14 +29,6 @@ export class WireReader {
     shape.low = 2 ** 32;
     shape.high = 2 ** 32;
   }
-
-  readonly end: number;
-  pos = 0;
-  private readonly buf: Uint8Array;
-  // halves of the varint read last
-  private low = 0;
-  private high = 0;
-  private depth = 0;
 
   constructor(bytes: Uint8Array) {
     this.buf = bytes;
