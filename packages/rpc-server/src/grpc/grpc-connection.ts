@@ -11,6 +11,7 @@ import type { GrpcCall } from './grpc-call.js';
 import { isGrpcContentType, readGrpcHeaders } from './grpc-request.js';
 import type { GrpcServer } from './grpc-server.js';
 import { KeepAlive } from './keep-alive.js';
+import { shapesOf } from './shapes.js';
 import { StreamingCall } from './streaming-call.js';
 import { UnaryCall } from './unary-call.js';
 
@@ -27,8 +28,7 @@ export class GrpcConnection implements Http2Host {
   /** The name in the client's certificate, if the client had to show one. */
   readonly commonName: string | undefined;
   readonly client: string;
-  /** The last call with a short request, which keeps the shapes of calls and streams alive: see CONTRIBUTING.md. */
-  shape: GrpcCall | null = null;
+  readonly shapes: readonly object[];
   readonly #connection: Http2Connection;
   readonly #keepAlive: KeepAlive;
   readonly #maxCalls: number;
@@ -49,6 +49,7 @@ export class GrpcConnection implements Http2Host {
     this.#maxCalls = options.maxConcurrentStreams;
     this.#connection = new Http2Connection(socket, this, options);
     this.#keepAlive = new KeepAlive(this.#connection, server.options);
+    this.shapes = shapesOf(this, this.#connection);
   }
 
   /** Asks the client to use another connection for new calls; open ones may finish. */

@@ -6,8 +6,6 @@ import { HEADERS, OK_TRAILERS } from './grpc-answer.js';
 import { GrpcCall } from './grpc-call.js';
 import { LongMessageSender } from './long-message.js';
 
-const SHORT_REQUEST_BYTES = 1024;
-
 export class UnaryCall extends GrpcCall {
   #asked = false;
   #answered = false;
@@ -27,7 +25,6 @@ export class UnaryCall extends GrpcCall {
     if (this.#asked) return;
     this.#asked = true;
     this.raw = payload;
-    if (payload.length <= SHORT_REQUEST_BYTES) this.session.shape = this;
     const request = this.method.input.decode(payload);
     this.session.server.target.unary(this.method, request, this).then(
       (answer) => this.#respond(request, answer),
