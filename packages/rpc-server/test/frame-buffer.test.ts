@@ -50,3 +50,14 @@ it('lets a sender reuse short data that waits for the window', async () => {
   await vi.waitUntil(() => received().length === letters.length * 5000);
   expect(received().replace(/(.)\1+/g, '$1')).toBe(letters.join(''));
 });
+
+it('keeps no more memory than the data that waits', async () => {
+  const peer = new Http2Peer().greet();
+  onTestFinished(() => void peer.socket.end());
+  peer.serve = (stream) => {
+    while (stream.pendingBytes < 1000) stream.sendData(Buffer.alloc(100));
+  };
+  peer.send(frame(FrameType.HEADERS, Flag.END_HEADERS, 1, REQUEST));
+  const { stream } = await vi.waitUntil(() => peer.streams[0]);
+  expect(new Set(stream.pending.map(({ buffer }) => buffer.byteLength))).toEqual(new Set([100]));
+});

@@ -190,7 +190,8 @@ export class Http2Output {
       this.#writeData(stream, bytes);
       return;
     }
-    stream.pending.push(bytes.length <= MAX_COPIED_BYTES ? Buffer.from(bytes) : bytes);
+    // A copy in Node's pool would keep a whole block alive for as long as the client does not read.
+    stream.pending.push(bytes.length <= MAX_COPIED_BYTES ? new Uint8Array(bytes) : bytes);
     stream.pendingBytes += bytes.length;
     this.pendingBytes += bytes.length;
     this.pump(stream);
