@@ -44,6 +44,8 @@ export interface RecoveryOptions {
   readonly mode: RecoveryMode;
   /** Added to the revision; if it is not 0, the history is compacted. Default 0. */
   readonly bumpRevision?: number | undefined;
+  /** What an operator has agreed to. `recover` refuses a log that no longer ends there. */
+  readonly inspected?: Pick<Survivor, 'lastIndex' | 'lastTerm'>;
 }
 
 /**
@@ -109,11 +111,15 @@ export function salvageSurvivor(dataDir: string): Promise<ForcedCluster> {
 }
 
 /** `recoverSurvivor` or `salvageSurvivor`, with options. */
-export function recover(dataDir: string, { mode, bumpRevision: bump = 0 }: RecoveryOptions): Promise<ForcedCluster> {
+export function recover(dataDir: string, options: RecoveryOptions): Promise<ForcedCluster> {
+  const { mode, bumpRevision: bump = 0, inspected } = options;
   const change = (copy: DataDirectory): Promise<ForcedCluster> =>
     withSurvivor(copy, mode, async (log, opened) => {
       const { state } = opened;
       const forced = await forceNewCluster(log, state);
+      if (inspected && (inspected.lastIndex !== forced.lastIndex || inspected.lastTerm !== forced.lastTerm)) {
+        throw new ConfigError(`the member in ${dataDir} has run since it was inspected; nothing was changed`);
+      }
       const own = state.members.get(forced.memberId);
       await recordRecovery(copy.member, forced, own?.peerUrls ?? []);
       if (opened.salvaged !== null || own === undefined || bump > 0) await replay(log, opened, bump);

@@ -31,7 +31,7 @@ async function lockByHandle(file: string, doing: string): Promise<() => Promise<
     return () => handle.close();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw toStoreError(error, doing);
-    throw new StoreError('locked', `${doing}: a process has it open`, { cause: error });
+    throw lockedError(doing, error);
   }
 }
 
@@ -52,6 +52,12 @@ async function lockByEmptyStore(file: string, doing: string): Promise<() => Prom
     };
   } catch (error) {
     await aside.remove();
-    throw toStoreError(error, doing);
+    const failure = toStoreError(error, doing);
+    // LevelDB's message names the alias, which means nothing to the user.
+    throw failure.code === 'locked' ? lockedError(doing, error) : failure;
   }
+}
+
+function lockedError(doing: string, cause: unknown): StoreError {
+  return new StoreError('locked', `${doing}: a process has it open`, { cause });
 }

@@ -1,13 +1,11 @@
 // recover: creates a cluster of one from the data directory of one survivor. It first lists what is kept and what may
 // be lost.
-import { createInterface } from 'node:readline/promises';
-import { Readable } from 'node:stream';
 import type { Survivor } from '@understudy/data-dir';
 import type { Command } from 'commander';
 import { compareWithBackups } from '../backups/compare-survivor.js';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { resolveGlobalFlags } from '../global-flags.js';
-import { type Io, lineWriter } from '../io.js';
+import { type Io, lineWriter, readLine } from '../io.js';
 import { atLeast } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
 import { salvageLines } from '../output/salvage-lines.js';
@@ -56,7 +54,7 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
       if (flags.yes !== true && !(await confirmed(context.io))) {
         throw new CtlError(ExitCode.error, 'nothing was changed');
       }
-      const { clusterId, memberId } = await reached(() => parts.recover(dataDir, options));
+      const { clusterId, memberId } = await reached(() => parts.recover(dataDir, { ...options, inspected: survivor }));
       line(
         `done: ${parts.ownerOfArchive(dataDir) ?? dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`,
       );
@@ -108,9 +106,7 @@ function revisionLine({ revision }: Survivor, raisedRevision: number, { bumpRevi
 
 async function confirmed(io: Io): Promise<boolean> {
   io.stdout(Buffer.from(`type "${WORD}" to continue: `));
-  const input = createInterface({ input: Readable.from(io.stdin) });
-  for await (const answer of input) return answer.trim() === WORD;
-  return false;
+  return (await readLine(io))?.trim() === WORD;
 }
 
 async function reached<T>(work: () => Promise<T>): Promise<T> {

@@ -1,9 +1,13 @@
 // A quorum is lost for ever: one survivor of three is brought back, by the tool and by the flag.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
 import { expectEventually, TestCluster, type TestMember } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { capture } from '../capture.js';
 
 const READY_MS = 60_000;
+const CTL_BIN = join(import.meta.dirname, '../../../../dist/understudyctl.js');
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -62,6 +66,13 @@ it('lists what is kept and lost, and changes nothing without a confirmation', as
   expect(await capture(['recover', `${dataDir}-absent`, '--yes'])).toMatchObject({ code: 6 });
 }, 180_000);
 
+it('ends cleanly although its input stays open, as that of a terminal does', async () => {
+  const ctl = spawn(process.execPath, [CTL_BIN, 'recover', cluster.member('n1').dataDir]);
+  ctl.stdin.write('no\n');
+  const [stderr] = await Promise.all([ctl.stderr.toArray(), ctl.stdout.toArray(), once(ctl, 'exit')]);
+  expect(stderr.join('')).toBe('Error: nothing was changed\n');
+}, 180_000);
+
 it('brings one survivor back with its data, alone, in a cluster that the others are not of', async () => {
   const [survivor, old] = [cluster.member('n1'), cluster.member('n2')];
   const { stdout } = await capture(['recover', survivor.dataDir], { stdin: 'recover\n' });
@@ -89,6 +100,20 @@ it('does the same by --force-new-cluster, once', async () => {
     expect(await memberCount(survivor)).toBe(1);
     await survivor.process.end('SIGKILL');
   }
+}, 180_000);
+
+it('refuses a member that ran while it waited for the confirmation', async () => {
+  const survivor = cluster.member('n3');
+  async function* stdin(): AsyncGenerator<string> {
+    await start(survivor);
+    await ask(survivor, 'put', 'meanwhile', 'written');
+    await survivor.process.end('SIGKILL');
+    yield 'recover\n';
+  }
+  expect(await capture(['recover', survivor.dataDir], { stdin: stdin() })).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('has run since it was inspected; nothing was changed'),
+  });
 }, 180_000);
 
 it('raises the revision for the survivor and for members that join it, and ends earlier watches', async () => {
