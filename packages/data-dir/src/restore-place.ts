@@ -10,6 +10,7 @@ import { type DataDirectory, dataDirectoryOf, finishTree } from '@understudy/clu
 import { renameDurably } from '@understudy/state-machine';
 import { lockLevel } from '@understudy/store';
 import { ConfigError } from './config-error.js';
+import { isUnused } from './data-directory.js';
 
 export interface RestorePlace {
   /** Where the member is built. */
@@ -28,8 +29,7 @@ const LOST_AND_FOUND = 'lost+found';
 
 /** Rejects with ConfigError if `dataDir` exists and is not empty. */
 export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
-  await removeUnfinished(dirname(dataDir), `${basename(dataDir)}${MARK}`);
-  await removeUnfinished(dataDir, MARK);
+  await removeUnfinished(dataDir);
   const exists = await isEmptyDirectory(dataDir);
   const name = `${MARK}${randomBytes(4).toString('hex')}`;
   const folder = exists ? join(dataDir, name) : `${dataDir}${name}`;
@@ -48,6 +48,24 @@ export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
     },
     close: () => removeLocked(folder, release),
   };
+}
+
+/**
+ * Throws ConfigError while a restore is building this data directory: a server would start without the data, and take
+ * its place.
+ */
+export async function refuseRunningRestore(dataDir: string): Promise<void> {
+  if (!(await isUnused(dataDir))) return;
+  for (const folder of await restoreFolders(dataDir)) {
+    const release = await lockLevel(folder).catch((cause: Error & { code?: string }) => {
+      const detail =
+        cause.code === 'locked'
+          ? `a restore to ${dataDir} is running; start again when it has finished`
+          : `a restore to ${dataDir} may be running (${cause.message}); wait for it, or delete ${folder}`;
+      throw ConfigError.forFlag('data-dir', detail, { code: 'in-use', cause });
+    });
+    await release();
+  }
 }
 
 /** False if there is nothing of that name. Throws ConfigError if there is something else. */
@@ -72,11 +90,18 @@ function isRestoreFolder(name: string, beginning: string): boolean {
   return name.startsWith(beginning) && RANDOM.test(name.slice(beginning.length));
 }
 
-/** Deletes folders that have the name of a restore and that no process has locked. A failed listing deletes nothing. */
-async function removeUnfinished(parent: string, beginning: string): Promise<void> {
-  for (const name of await readdir(parent).catch(() => [])) {
-    if (!isRestoreFolder(name, beginning)) continue;
-    const folder = join(parent, name);
+/** The folders of running and killed restores to `dataDir`. A failed listing finds none. */
+async function restoreFolders(dataDir: string): Promise<string[]> {
+  const within = async (parent: string, beginning: string): Promise<string[]> => {
+    const names = await readdir(parent).catch(() => []);
+    return names.filter((name) => isRestoreFolder(name, beginning)).map((name) => join(parent, name));
+  };
+  return [...(await within(dirname(dataDir), `${basename(dataDir)}${MARK}`)), ...(await within(dataDir, MARK))];
+}
+
+/** Deletes the folders of restores that no process has locked. */
+async function removeUnfinished(dataDir: string): Promise<void> {
+  for (const folder of await restoreFolders(dataDir)) {
     const release = await lockLevel(folder).catch((error: { code?: string }) => {
       if (error.code === 'locked') return null;
       throw error;

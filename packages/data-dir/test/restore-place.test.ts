@@ -1,8 +1,9 @@
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openRestorePlace } from '../src/restore-place.js';
+import { openRestorePlace, refuseRunningRestore } from '../src/restore-place.js';
 import { addFiles, directoryWith, filesIn } from './files.js';
+import { holdRestore } from './held-restore.js';
 
 it('a restore deletes only the leftovers of restores to the same directory', async () => {
   const others = { 'a.restoring-by-hand/data': '', 'b.restoring-0123abcd/data': '' };
@@ -17,6 +18,13 @@ it('a restore is not published in a directory that has come into use meanwhile',
   await addFiles(path, { 'standby.json': '' });
   await expect(place.publish().finally(place.close)).rejects.toThrow('exists');
   expect(await filesIn(path)).toEqual({ 'standby.json': '' });
+});
+
+it.each(['', 'absent'])('a server may start only once a restore to the directory "%s" is over', async (name) => {
+  const path = join(await directoryWith({}), name);
+  const restore = await holdRestore(path);
+  await expect(refuseRunningRestore(path).finally(restore.kill)).rejects.toThrow(`a restore to ${path} is running`);
+  await expect(refuseRunningRestore(path)).resolves.toBeUndefined();
 });
 
 it('a directory that cannot be listed is not treated as absent', async () => {

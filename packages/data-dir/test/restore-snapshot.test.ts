@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +6,7 @@ import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-mac
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { clusterFromFlags, DEFAULT_CLUSTER_TOKEN, namedMembers } from '../src/initial-cluster.js';
 import { type RestoreOptions, restoreSnapshot } from '../src/restore-snapshot.js';
+import { holdRestore } from './held-restore.js';
 import { smallSnapshot } from './small-snapshot.js';
 
 let directory: string;
@@ -53,22 +52,12 @@ it('checks the flags before it reads the file', async () => {
 });
 
 it('does not disturb another running restore, and deletes its leftovers after it was killed', async () => {
-  const script = join(import.meta.dirname, 'hold-restore.ts');
-  const args = [
-    '--import',
-    import.meta.resolve('tsx'),
-    '--conditions=@understudy/source',
-    script,
-    join(directory, 'x'),
-  ];
-  const other = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-  await once(other.stdout, 'data');
+  const other = await holdRestore(join(directory, 'x'));
   const [place] = await readdir(directory);
   await mkdir(join(directory, 'x.restoring-notes'));
   await restoreSnapshot(smallSnapshot(), { ...options, dataDir: join(directory, 'x') });
   expect((await readdir(directory)).sort()).toEqual(['x', place, 'x.restoring-notes']);
-  other.kill('SIGKILL');
-  await once(other, 'close');
+  await other.kill();
   await expect(restoreSnapshot(smallSnapshot(), { ...options, dataDir: join(directory, 'x') })).rejects.toThrow(
     'exists',
   );

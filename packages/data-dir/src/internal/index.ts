@@ -1,4 +1,5 @@
 /** For Understudy's own packages. It may change in any release. */
 
 export { type CheckedLog, checkLog } from '../check-log.js';
+export { refuseRunningRestore } from '../restore-place.js';
 export { inspectRecovery, recover } from '../survivor.js';
