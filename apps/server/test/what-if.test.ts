@@ -132,7 +132,7 @@ describe('if machines fail', () => {
     const activated = member(104, {
       ...downFor(activatedMs),
       ...{ role: 'learner', origin: 'automation', promotion: 'failover' },
-      ...{ started: false, addedAtMs: NOW_MS - activatedMs },
+      ...{ started: false, protocol: null, addedAtMs: NOW_MS - activatedMs },
     });
     const members = [member(101), member(102), member(103, downFor(90_000)), activated];
     expect(played(model({ members, standbys: [] }), []).steps.map(({ type }) => type)).toEqual(types);

@@ -47,6 +47,7 @@ export type Basis = Pick<Model, 'tables' | 'confState' | 'policy' | 'nowMs' | 'c
 
 /** What is under way is assumed to succeed: a change of members, an inspection, and the start of an activated standby. */
 export function modelOf(view: ClusterView, basis: Basis): Model {
+  const protocol = { min: view.protocol, max: view.protocol };
   const members = view.members
     .filter(({ role }) => role !== 'standby')
     .map((member): ModelMember => {
@@ -55,6 +56,8 @@ export function modelOf(view: ClusterView, basis: Basis): Model {
       return {
         ...member,
         answers: member.answers || isStarting(member, basis.policy, view.electionTimeoutMs, basis.nowMs),
+        // A standby is activated only if it speaks the cluster's protocol.
+        protocol: member.protocol ?? (member.origin === 'automation' ? protocol : null),
         inspection: member.inspection ?? undefined,
         key: formatId(member.id),
         inSyncAtMs: basis.nowMs + leftMs,
