@@ -28,3 +28,10 @@ it.each([
   serverLogger({ info: keep, warn: keep, error: keep }).error({ code }, 'use --join');
   expect(texts).toEqual([expect.stringContaining(option)]);
 });
+
+it('the reason why a first start waits is a warning', () => {
+  const warnings: string[] = [];
+  const logger = { info() {}, warn: (_: object, text: string) => void warnings.push(text), error() {} };
+  serverLogger(logger).info({ code: 'waiting-to-bootstrap' }, 'waiting: for b');
+  expect(warnings).toEqual(['waiting: for b']);
+});

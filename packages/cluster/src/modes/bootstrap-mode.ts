@@ -14,6 +14,8 @@ import type { ModeEnd } from './mode.js';
 
 /** Machines that are started together need about this long. A reason that lasts longer is logged, once. */
 const PATIENCE_MS = 2000;
+/** An operator who starts them by hand needs longer. After this, the reason is repeated as a warning. */
+const WARNING_MS = 60_000;
 
 export interface BootstrapHost {
   /** Returns a function that probes the other machines, and decides. It never rejects. */
@@ -106,9 +108,11 @@ export class BootstrapMode {
       this.#view = view ?? this.#view;
       onWait(`waiting: ${reason}`);
       if (topic !== wait.topic) wait = { topic, sinceMs: performance.now() };
-      if (performance.now() - wait.sinceMs >= PATIENCE_MS && !logged.has(topic)) {
-        logged.add(topic);
-        this.#machine.logger.warn(`waiting: ${reason}`);
+      const waitedMs = performance.now() - wait.sinceMs;
+      const level = waitedMs >= WARNING_MS ? 'warn' : 'info';
+      if (waitedMs >= PATIENCE_MS && !logged.has(`${level} ${topic}`)) {
+        logged.add(`${level} ${topic}`);
+        this.#machine.logger[level]({ code: 'waiting-to-bootstrap' }, `waiting: ${reason}`);
       }
       await setTimeout(intervalMs, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return null;

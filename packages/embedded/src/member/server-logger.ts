@@ -5,6 +5,9 @@ import type { ClusterLogger, LogLevel } from '../contracts/logger.js';
 /** The server does not know that the port between the copies leads to its client side too. */
 const MISTAKEN = 'unusable-client-url';
 
+/** The reason why `join` has not returned. The default logger prints no `info`, so it is a warning from the start. */
+const WAITING = 'waiting-to-bootstrap';
+
 /** A line is routine if one of these fields has one of these values. */
 const ROUTINE = new Map<string, readonly unknown[]>([
   ['code', ['stranger-refused', 'no-leader-found', 'not-registered', 'last-voter', 'other-cluster']],
@@ -31,6 +34,7 @@ const TEXTS = new Map<unknown, string>([
 export function serverLogger(logger: ClusterLogger): ServerLogger {
   const at = (level: LogLevel) => (fields: { code?: unknown }, text: string) => {
     if (fields.code === MISTAKEN) return;
+    if (fields.code === WAITING) return logger.warn(fields, text);
     const isRoutine = Object.entries(fields).some(([name, value]) => ROUTINE.get(name)?.includes(value));
     logger[isRoutine ? 'info' : level](fields, TEXTS.get(fields.code) ?? text);
   };
