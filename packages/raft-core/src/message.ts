@@ -46,14 +46,14 @@ export class Message {
   to = 0;
   /** The sender's term; 0 for messages of local origin, and for forwarded proposals and read requests. */
   term = 0;
-  /** Term of the entry at `index`. Prop, ReadIndex: the term in which it was forwarded; 0 if not stamped. */
+  /** Term of the entry at `index`. In a forwarded proposal or read request: the sender's term, or 0 if not given. */
   logTerm = 0;
   index = 0;
   /** In a vote response of a non-voter: a committed entry, whose term is `logTerm`. */
   commit = 0;
   /** Vote of the hard state; only in StorageAppend. */
   vote = 0;
-  /** In an answer: the request was refused. App and Heartbeat use the field for `checksProposalTerms`. */
+  /** In an answer: the request was refused. In an append or a heartbeat: the leader's `checksProposalTerms`. */
   reject = false;
   /**
    * The last index at which the logs may agree, as the rejecting follower estimates it. The core does not use it in a
@@ -67,7 +67,7 @@ export class Message {
   context = 0;
   /**
    * Replication session, echoed in answers: it separates answers from before a loss of data from later ones; 0 if not
-   * stamped. Never printed.
+   * given. Never printed.
    */
   session = 0;
   /**

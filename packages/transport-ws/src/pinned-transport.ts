@@ -26,7 +26,7 @@ export interface PinnedTransportOptions extends WsTransportOptions, Pick<RaftNod
 
 /** New members refuse each other until all have met, so they dial again soon. */
 const RETRY_MS = 250;
-/** The limit on cluster size, since the hello contains a pin for each member. */
+/** The limit on cluster size, since the first message of a connection lists the directory id of each member. */
 const MAX_MEMBERS = 32;
 
 /**

@@ -38,7 +38,7 @@ export function verdictOf(view: ClusterView, machine: MemberView | StandbyView):
   return { state: all.length > 0 ? 'unverified' : 'fit', reasons: all, checkedAtMs };
 }
 
-/** The reasons of an inspection that keep a learner from a vote. One that an operator has chosen may have other settings. */
+/** The findings that keep a learner from voting. Those that only limit it are ignored if an operator has chosen it. */
 export function promotionObstacles(view: ClusterView, learner: MemberView, isChosen: boolean): VerdictReason[] {
   return inspectionReasons(view, learner).filter(
     ({ effect }) => effect === 'blocks' || (effect === 'limits' && !isChosen),
