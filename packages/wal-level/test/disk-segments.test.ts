@@ -58,30 +58,6 @@ test('a segment file that grew for a large write is not reused', async () => {
   expect(await readdir(options.folder)).toEqual(['spare-1']);
 });
 
-test('after a large frame, a new segment gets its zeros in one write, and is removed if that fails', async () => {
-  const written: number[] = [];
-  let isFull = false;
-  const disk = diskWith((file) => ({
-    ...file,
-    write(position, bytes, done) {
-      written.push(bytes.length);
-      file.write(position, bytes, isFull ? () => done(new Error('ENOSPC')) : done);
-    },
-  }));
-  const options = { folder: await temporaryDirectory(), mark: '0'.repeat(16), spareBytes: 0, readOnly: false };
-  const segments = new DiskSegments({ disk }, options);
-  const make = (segment: number): Promise<void> => completed((done) => segments.make(segment, 300_000, done));
-  await make(1);
-  await completed((done) => segments.write(1, 0, new Uint8Array(200_000).fill(1), done));
-  await make(2);
-  expect(written).toEqual([200_000, 300_000]);
-  expect(readFileSync(join(options.folder, segments.nameOf(2))).equals(Buffer.alloc(300_000))).toBe(true);
-  isFull = true;
-  await expect(make(3)).rejects.toThrow('ENOSPC');
-  expect(await readdir(options.folder)).toEqual([segments.nameOf(1), segments.nameOf(2)]);
-  await segments.closeFiles();
-});
-
 test('open rewrites the data that it accepts from a failed write', async () => {
   const directory = await temporaryDirectory();
   const written: [from: number, to: number][] = [];

@@ -3,7 +3,6 @@
  * whatever the content is. Some removed files are kept for later segments, which saves writing zeros.
  */
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { type Disk, type Done, type LogFile, StoreError } from '@understudy/store';
 import type { ReadDone, SegmentDevice } from './segment-device.js';
 
@@ -14,8 +13,6 @@ const MAX_SPARES = 32;
 /** With less free space than this, only `FEW_SPARES` files are kept for reuse. */
 const AMPLE_BYTES = 1024 ** 3;
 const FEW_SPARES = 4;
-/** `allocate` writes zeros in small pieces, which suits small frames. For frames of this size, one write is much cheaper. */
-const LARGE_FRAME_BYTES = 128 * 1024;
 
 export interface SegmentName {
   readonly segment: number;
@@ -60,7 +57,6 @@ export class DiskSegments implements SegmentDevice {
   readonly #open = new Map<number, OpenSegment>();
   // Names of files that are kept for later segments.
   #spares: string[] = [];
-  #lastFrameBytes = 0;
 
   constructor({ disk }: DiskSegmentsDeps, options: DiskSegmentsOptions) {
     this.#disk = disk;
@@ -85,7 +81,6 @@ export class DiskSegments implements SegmentDevice {
   write(segment: number, position: number, bytes: Uint8Array, done: Done): void {
     const open = this.#get(segment);
     open.bytes = Math.max(open.bytes, position + bytes.length);
-    this.#lastFrameBytes = bytes.length;
     open.file.write(position, bytes, done);
   }
 
@@ -122,24 +117,9 @@ export class DiskSegments implements SegmentDevice {
   async #make(segment: number, bytes: number): Promise<void> {
     const path = this.#path(segment);
     const spare = bytes === this.#options.spareBytes ? this.#spares.pop() : undefined;
-    if (spare !== undefined) await this.#disk.rename(join(this.#options.folder, spare), path);
-    else if (this.#lastFrameBytes < LARGE_FRAME_BYTES) await this.#disk.allocate(path, bytes);
-    else await this.#allocateAtOnce(path, bytes);
+    if (spare === undefined) await this.#disk.allocate(path, bytes);
+    else await this.#disk.rename(join(this.#options.folder, spare), path);
     return this.open(segment, bytes);
-  }
-
-  /** Like `allocate`, it leaves no file if it fails. */
-  async #allocateAtOnce(path: string, bytes: number): Promise<void> {
-    await this.#disk.allocate(path, 0);
-    try {
-      const file = await this.#disk.openLog(path);
-      await promisify(file.write)
-        .call(file, 0, new Uint8Array(bytes))
-        .finally(() => promisify(file.close).call(file));
-    } catch (error) {
-      await this.#disk.remove(path);
-      throw error;
-    }
   }
 
   async #remove(segment: number): Promise<void> {
