@@ -109,8 +109,10 @@ describe.skipIf(obstacle !== null)('a full disk', () => {
     process.start();
     await process.answers(`${url}/health`);
     await waitUntil('the ballast is there', async () => (await stat(join(dataDir, 'ballast'))).size === BALLAST_BYTES);
-    await jsonCall(url, '/v3/kv/put', { key: base64('key'), value: base64('x'.repeat(50_000)) });
     await fill(join(cluster.directory, 'filler'));
+    // The log has reserved its space. An earlier put could be flushed before the disk is full.
+    const put = await jsonCall(url, '/v3/kv/put', { key: base64('key'), value: base64('x'.repeat(50_000)) });
+    expect(put.status).toBe(200);
     expect(await process.end('SIGTERM')).toMatchObject({ code: 1 });
     expect(process.output).toMatch(/the disk of \S+ is full/);
   }, 120_000);
