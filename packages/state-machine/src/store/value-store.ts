@@ -21,7 +21,6 @@ import {
 } from '@understudy/store';
 import { corruptionError, type Finding } from './finding.js';
 import { decodePointer, encodePointer, type Place } from './pointer.js';
-import { RecentPlaces } from './recent-places.js';
 import { ReplaceableStore } from './replaceable-store.js';
 import { batchesOf, closeStore, writeBatch } from './store-calls.js';
 import { ValueCollector } from './value-collector.js';
@@ -40,7 +39,6 @@ export class ValueStore implements Store {
   mayUseFiles: () => boolean = () => false;
   readonly collector: ValueCollector;
   readonly ordered: ReplaceableStore;
-  readonly #recent = new RecentPlaces();
   // The number of running and waiting writes, and a promise that settles after the last of them and never rejects.
   #writes = 0;
   #lastWrite: Promise<void> = Promise.resolve();
@@ -78,9 +76,6 @@ export class ValueStore implements Store {
 
   /** Throws a `corruptionError`. */
   getSync(key: Uint8Array): Uint8Array | undefined {
-    const place = this.#recent.get(key);
-    const recent = place && this.files.readSync(place);
-    if (recent !== null && verifyRecord(key, recent) === null) return recent;
     const stored = this.ordered.getSync(key);
     if (stored === undefined) return undefined;
     const record = this.resolve({ key, value: stored });
@@ -287,15 +282,10 @@ export class ValueStore implements Store {
 
   /** The writes for the ordered store. The values that they point to are added to `runs`. */
   #split(writes: readonly StoreWrite[], runs: Run[]): readonly StoreWrite[] {
-    const mayUseFiles = this.mayUseFiles();
+    if (!this.mayUseFiles()) return writes;
     return writes.map((write) => {
-      if (!mayUseFiles || write.type === 'del' || !this.#isLong(write)) {
-        this.#recent.delete(write.key);
-        return write;
-      }
-      const place = this.files.append(write.value, runs);
-      this.#recent.set(write.key, place);
-      return { type: 'put', key: write.key, value: encodePointer(place) };
+      if (write.type === 'del' || !this.#isLong(write)) return write;
+      return { type: 'put', key: write.key, value: encodePointer(this.files.append(write.value, runs)) };
     });
   }
 
