@@ -102,7 +102,7 @@ beforeEach(async () => {
       maxRequestBytes: 1024 * 1024,
       watchProgressIntervalMs: 50,
     },
-    node: Object.assign(new EventEmitter(), {
+    node: Object.assign(new EventEmitter().setMaxListeners(0), {
       isLeader: false,
       leader: 2,
       callPeer: () => Promise.reject(new Error()),

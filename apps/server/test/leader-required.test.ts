@@ -1,16 +1,26 @@
+import { EventEmitter } from 'node:events';
 import { etcdErrors } from '@understudy/protocol';
 import type { StreamHandler, StreamSink } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { LeaderRequired } from '../src/dispatch/leader-required.js';
 import type { Member } from '../src/member/member.js';
 
-const node = { leader: 1 };
+let node: EventEmitter & { leader: number };
 let required: LeaderRequired;
+
+function start(leader: number): void {
+  node = Object.assign(new EventEmitter(), { leader });
+  required = new LeaderRequired({ node, config: { electionTimeoutMs: 100 } } as unknown as Member);
+}
+
+function announce(leader: number): void {
+  node.leader = leader;
+  node.emit('leader-change', { leader });
+}
 
 beforeEach(() => {
   vi.useFakeTimers();
-  node.leader = 1;
-  required = new LeaderRequired({ node, config: { electionTimeoutMs: 100 } } as unknown as Member);
+  start(1);
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -27,8 +37,19 @@ function open() {
   return { sink, inner, handler, guarded };
 }
 
-it('a stream that requires a leader is refused if there is none', () => {
-  node.leader = 0;
+it('a stream that requires a leader is refused if there has been none since the start', () => {
+  start(0);
+  announce(0);
+  expect(open).toThrow(etcdErrors.noLeader.text);
+});
+
+it('a stream is accepted during a failover, and refused after an election timeout without a leader', () => {
+  announce(0);
+  vi.advanceTimersByTime(99);
+  expect(open).not.toThrow();
+  // A further round of the election.
+  announce(0);
+  vi.advanceTimersByTime(1);
   expect(open).toThrow(etcdErrors.noLeader.text);
 });
 

@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import {
   KVService,
   LeaseService,
@@ -34,6 +35,7 @@ describe.each([
     isLearner: true,
     isReader,
     metrics,
+    node: new EventEmitter(),
     config: { initialRootPassword: null },
     state: { members: new Map() },
   } as unknown as Member;

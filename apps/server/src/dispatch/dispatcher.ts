@@ -3,7 +3,6 @@
  * counts the outcome.
  */
 import {
-  etcdErrors,
   isReadOnlyCall,
   type MethodDescriptor,
   type MethodPermission,
@@ -94,7 +93,7 @@ export class Dispatcher implements RpcTarget {
         rpcs.unary(method, StatusCode.OK, beganMs);
         return forwarded;
       }
-      if (call.requireLeader === true && this.#member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
+      if (call.requireLeader === true) this.#leaderRequired.demand();
       checkArrival(this.#member, method, request, call);
       this.#table.checks.get(method)?.(request);
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();

@@ -1,6 +1,6 @@
 /**
- * Streams whose clients require a leader, as with etcd's WithRequireLeader. They are refused if there is none, and
- * ended after three election timeouts without one, so that a watch on an isolated member does not hang unnoticed.
+ * Calls whose clients require a leader, as with etcd's WithRequireLeader. They are refused after one election timeout
+ * without a leader. Open streams end after three, so that a watch on an isolated member does not hang unnoticed.
  */
 import { etcdErrors, RpcError } from '@understudy/protocol';
 import type { StreamHandler, StreamSink } from '@understudy/rpc-server';
@@ -26,14 +26,30 @@ export class LeaderRequired {
   /** Runs while there are streams. */
   #timer: NodeJS.Timeout | null = null;
   #checksWithoutLeader = 0;
+  #leaderLostAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(member: Pick<Member, 'node' | 'config'>) {
     this.#member = member;
+    let hadLeader = member.node.leader !== 0;
+    member.node.on('leader-change', ({ leader }) => {
+      if (hadLeader) this.#leaderLostAtMs = performance.now();
+      hadLeader = leader !== 0;
+    });
   }
 
-  /** Opens a stream under guard. Throws an RpcError if there is no leader now. */
+  /**
+   * Throws an RpcError if there is no leader, except during a failover. The clients of a crashed leader reconnect just
+   * then, and etcd's client does not resume a watch that is refused.
+   */
+  demand(): void {
+    const { node, config } = this.#member;
+    if (node.leader !== 0 || performance.now() - this.#leaderLostAtMs < config.electionTimeoutMs) return;
+    throw RpcError.from(etcdErrors.noLeader);
+  }
+
+  /** Opens a stream under guard. Throws as `demand` does. */
   open(sink: StreamSink, opener: (sink: StreamSink) => StreamHandler): StreamHandler {
-    if (this.#member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
+    this.demand();
     const tracked: Tracked = { sink, handler: null };
     const handler = opener({
       send: (message) => sink.send(message),
