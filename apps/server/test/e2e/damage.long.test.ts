@@ -6,8 +6,9 @@ import { Client } from '@understudy/client';
 import { expectEventually, TestCluster, type TestMember } from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
 import {
-  type ClassDamage,
   type Damage,
+  fileClass,
+  filesOf,
   inflict,
   planClassDamages,
   randomFrom,
@@ -56,6 +57,15 @@ async function healed(member: TestMember, load: WriteLoad, since: string): Promi
   });
 }
 
+/** Starts a member that was damaged, and says how it healed. */
+async function restart(member: TestMember, load: WriteLoad): Promise<string> {
+  const since = new Date().toISOString();
+  member.process.start();
+  await healed(member, load, since);
+  if (said(member, RECOVERS, since)) return 'refetched';
+  return said(member, REBUILT, since) ? 'built again' : 'harmless';
+}
+
 /** `damage`: null if there is no such file now: a state that was rebuilt has no tables yet. */
 async function damageMember(
   member: TestMember,
@@ -63,27 +73,13 @@ async function damageMember(
   damage: Damage | null,
   load: WriteLoad,
 ): Promise<string> {
-  const { process, dataDir } = member;
-  const changed = damage !== null && (await inflict(dataDir, older, damage));
-  const since = new Date().toISOString();
-  process.start();
-  await healed(member, load, since);
+  const changed = damage !== null && (await inflict(member.dataDir, older, damage));
+  const verdict = await restart(member, load);
   if (damage === null) return 'no such file';
-  if (!changed) return 'no change';
-  if (said(member, RECOVERS, since)) return 'refetched';
-  return said(member, REBUILT, since) ? 'built again' : 'harmless';
+  return changed ? verdict : 'no change';
 }
 
-/** The oldest segment of the log: the first entries that it has are there and nowhere else, so they are lost. */
-const OLDEST_RECORDS: ClassDamage = {
-  fileClass: 'wal: segment',
-  which: 0,
-  kind: 'delete',
-  place: 0,
-  bit: 0,
-};
-
-/** The whole list, with whom each befalls in turn. The last of each member is not drawn. */
+/** The whole list, with whom each befalls in turn. */
 async function planOf(members: readonly TestMember[], olders: ReadonlyMap<string, string>) {
   const [first] = members as [TestMember];
   const older = olders.get(first.name) as string;
@@ -92,8 +88,15 @@ async function planOf(members: readonly TestMember[], olders: ReadonlyMap<string
   const drawn = await planClassDamages(first.dataDir, older, DAMAGES - VOTERS, randomFrom(SEED));
   first.process.start();
   await first.process.answers(`${first.clientUrl}/health`, HEAL_MS);
-  const list = [...drawn, ...members.map(() => OLDEST_RECORDS)];
-  return list.map((planned, i) => ({ member: members[i % VOTERS] as TestMember, planned }));
+  return drawn.map((planned, i) => ({ member: members[i % VOTERS] as TestMember, planned }));
+}
+
+/** Loses the newest entries too. Damage to entries that the state has flushed is harmless, and needs no peer. */
+async function loseLog(member: TestMember, load: WriteLoad): Promise<string> {
+  await member.process.end('SIGKILL');
+  const segments = (await filesOf(member.dataDir)).filter((file) => fileClass(file) === 'wal: segment');
+  for (const file of segments) await rm(join(member.dataDir, file));
+  return restart(member, load);
 }
 
 it(`${DAMAGES} damages to members of a live cluster: all heal from their peers, and none is served`, async () => {
@@ -127,11 +130,17 @@ it(`${DAMAGES} damages to members of a live cluster: all heal from their peers, 
     }
     await load.more(20);
   }
+  expect(faults).toEqual([]);
+  const lostLogs: string[] = [];
+  for (const member of cluster.members) {
+    lostLogs.push(await loseLog(member, load));
+    await load.more(20);
+  }
   await load.stop();
   await client.close();
   console.log(`${table}\n${load.acknowledged.size} acknowledged writes meanwhile`);
-  expect(faults).toEqual([]);
-  expect(table.count('refetched')).toBeGreaterThanOrEqual(VOTERS);
+  // A member may have flushed its state just before it was killed.
+  expect(lostLogs).toContain('refetched');
   expect(table.count('no such file')).toBeLessThan(DAMAGES / 10);
 
   // Counted apart: without either copy of the identity it is not known which member this was.
