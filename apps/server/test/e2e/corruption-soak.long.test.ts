@@ -141,7 +141,7 @@ it.skipIf(process.platform !== 'linux')(
     for (const own of each) await load.checkAll(own);
     expectSafe('wrong answers and lost keys', load.wrong);
     expect(repairsMs.length).toBeGreaterThan(CORRUPTIONS / 10);
-    // The first is made before the load. On a slow machine, corruption can interrupt each later one until now.
+    // The first is made before the load. On two busy cores, the second takes as long as the smallest soak.
     await waitUntil('a second full backup', () => lines('made a full backup').length > 1, PATIENCE_MS);
     await waitUntil('a pass that leaves no corruption', () => ctl('scrub'), PATIENCE_MS);
     // A snapshot needs the space of a second state for a while.
