@@ -274,7 +274,7 @@ describe("etcd's flags", () => {
   });
 
   it.skipIf(lacks('etcd'))('are all known', () => {
-    const help = execFileSync('etcd', ['--help'], { encoding: 'utf8' });
+    const help = execFileSync('etcd', ['--help'], { encoding: 'utf8', stdio: 'pipe' });
     const names = [...help.matchAll(/^ {2}--([a-z0-9-]+) /gm)].map(([, name]) => name as string);
     expect(names.length).toBeGreaterThan(70);
     const unknown = names.filter((name) => {
@@ -327,7 +327,7 @@ describe('a configuration file', () => {
   });
 
   it.skipIf(lacks('etcd'))("may have every flag of the installed etcd's at its default", () => {
-    const help = execFileSync('etcd', ['--help'], { encoding: 'utf8' });
+    const help = execFileSync('etcd', ['--help'], { encoding: 'utf8', stdio: 'pipe' });
     const defaults = [...help.matchAll(/^ {2}--([a-z0-9-]+) (?:'([^']*)'|(\d+))$/gm)]
       .map(([, name, text, number]) => [name as string, text ?? number ?? ''] as const)
       .filter(([name, text]) => name !== 'config-file' && !text.startsWith('math.'));
