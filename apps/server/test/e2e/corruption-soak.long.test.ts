@@ -16,7 +16,8 @@ import { corruptFile } from '../corruption/corrupt-file.js';
 import { VALUE_BYTES, Workload } from '../corruption/workload.js';
 
 const SECONDS = Number(process.env['SOAK_SECONDS'] ?? sized({ smallest: 80, full: 180 }));
-const MIB = Number(process.env['SOAK_MIB'] ?? 100);
+/** A full backup must fit into the soak. On two busy cores, one of 100 MiB takes 80 s. */
+const MIB = Number(process.env['SOAK_MIB'] ?? sized({ smallest: 20, full: 100 }));
 const CORRUPTIONS = Math.min(100, Math.ceil(SECONDS / 4));
 const CTL = fileURLToPath(new URL('../../../ctl/bin/understudyctl.js', import.meta.url));
 const PATIENCE_MS = 300_000;
@@ -141,8 +142,8 @@ it.skipIf(process.platform !== 'linux')(
     for (const own of each) await load.checkAll(own);
     expectSafe('wrong answers and lost keys', load.wrong);
     expect(repairsMs.length).toBeGreaterThan(CORRUPTIONS / 10);
-    // The first is made before the load. On two busy cores, the second takes as long as the smallest soak.
-    await waitUntil('a second full backup', () => lines('made a full backup').length > 1, PATIENCE_MS);
+    // The first is made before the load.
+    expect(fullBackups).toBeGreaterThan(1);
     await waitUntil('a pass that leaves no corruption', () => ctl('scrub'), PATIENCE_MS);
     // A snapshot needs the space of a second state for a while.
     expect(Math.max(...usage.diskMib)).toBeLessThan(3 * MIB + 600);

@@ -93,6 +93,7 @@ async function planOf(members: readonly TestMember[], olders: ReadonlyMap<string
 
 /** Loses the newest entries too. Damage to entries that the state has flushed is harmless, and needs no peer. */
 async function loseLog(member: TestMember, load: WriteLoad): Promise<string> {
+  await load.more(20);
   await member.process.end('SIGKILL');
   const segments = (await filesOf(member.dataDir)).filter((file) => fileClass(file) === 'wal: segment');
   for (const file of segments) await rm(join(member.dataDir, file));
@@ -133,14 +134,14 @@ it(`${DAMAGES} damages to members of a live cluster: all heal from their peers, 
   expect(faults).toEqual([]);
   const lostLogs: string[] = [];
   for (const member of cluster.members) {
-    lostLogs.push(await loseLog(member, load));
-    await load.more(20);
+    const verdict = await loseLog(member, load);
+    // It may have flushed its state just before it was killed.
+    lostLogs.push(verdict === 'harmless' ? await loseLog(member, load) : verdict);
   }
   await load.stop();
   await client.close();
   console.log(`${table}\n${load.acknowledged.size} acknowledged writes meanwhile`);
-  // A member may have flushed its state just before it was killed.
-  expect(lostLogs).toContain('refetched');
+  expect(lostLogs).toEqual(Array(VOTERS).fill('refetched'));
   expect(table.count('no such file')).toBeLessThan(DAMAGES / 10);
 
   // Counted apart: without either copy of the identity it is not known which member this was.
