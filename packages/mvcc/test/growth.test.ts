@@ -36,6 +36,19 @@ function addUser({ auth }: Mvcc, key: string, rangeEnd: string): void {
   auth.grantPermission('r', { permType: PermissionType.readWrite, key: bytes(key), rangeEnd: bytes(rangeEnd) });
 }
 
+function putKeys(mvcc: Mvcc, count: number): void {
+  for (let i = 0; i < count; i++) mvcc.put(putOf(keyOf('k', i)));
+  mvcc.endApply();
+}
+
+/** Each watch has its own range, with one of the keys of `putKeys`, and starts at that key's revision. The newest is first. */
+function watchBackwards(mvcc: Mvcc, keys: number, watches: number, sink: Recorder): void {
+  for (let i = watches - 1; i >= 0; i--) {
+    const at = Math.floor((i * keys) / watches);
+    mvcc.watch(watchOf(keyOf('k', at), `${keyOf('k', at)}+${i}`, { startRevision: at + 2 }), sink);
+  }
+}
+
 /** Each prepares a state, and returns the work. */
 const CASES: Record<string, (mvcc: Mvcc, size: number) => () => void> = {
   'the check of a nested transaction': (_mvcc, size) => {
@@ -62,14 +75,11 @@ const CASES: Record<string, (mvcc: Mvcc, size: number) => () => void> = {
       }
     };
   },
-  'watches of ranges, each from an earlier revision than the last': (mvcc, size) => {
-    for (let i = 0; i < size; i++) mvcc.put(putOf(keyOf('k', i)));
-    mvcc.endApply();
+  'watches of ranges that read the same history': (mvcc, size) => {
     const sink = new Recorder();
+    putKeys(mvcc, 1000);
     return () => {
-      for (let i = size - 1; i >= 0; i--) {
-        mvcc.watch(watchOf(keyOf('k', i), `${keyOf('k', i)}+`, { startRevision: i + 2 }), sink);
-      }
+      watchBackwards(mvcc, 1000, size, sink);
       drain(mvcc);
       expect(sink.batches.length).toBe(size);
     };
@@ -87,6 +97,20 @@ async function processorTime(prepare: (mvcc: Mvcc, size: number) => () => void, 
 test.each(Object.entries(CASES))('%s', async (_name, prepare) => {
   const small = await processorTime(prepare, 1000);
   expect((await processorTime(prepare, 16_000)) / small).toBeLessThan(64);
+});
+
+// Reads are counted, not timed: each visits all watches that are behind, so time grows with the product of the two.
+test('watches of ranges from different revisions share their reads of history', async () => {
+  const [size, catchUpRecords] = [8000, 250];
+  const { mvcc } = await fresh({ catchUpRecords });
+  const sink = new Recorder();
+  putKeys(mvcc, size);
+  watchBackwards(mvcc, size, size, sink);
+  let steps = 1;
+  while (mvcc.step()) steps++;
+  expect(sink.batches.length).toBe(size);
+  const onePass = size / catchUpRecords;
+  expect(steps).toBeLessThan(4 * onePass);
 });
 
 test.each([
