@@ -57,6 +57,9 @@ importers:
       '@changesets/cli':
         specifier: 2.31.1
         version: 2.31.1(@types/node@20.19.43)
+      '@jridgewell/sourcemap-codec':
+        specifier: 1.6.0
+        version: 1.6.0
       '@opentelemetry/api':
         specifier: ~1.9.0
         version: 1.9.1
@@ -702,6 +705,9 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      '@understudy/membership':
+        specifier: workspace:*
+        version: link:../../packages/membership
 
   tools/conformance:
     dependencies:

@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT } from '../src/root.mjs';
 import { licenceNotices, NOTICES_FILE } from './licence-notices.mjs';
+import { lineMap } from './line-map.mjs';
 import { onDemandLibraries } from './on-demand.mjs';
 import { workspaceSources } from './workspace-sources.mjs';
 
@@ -100,7 +101,7 @@ export async function writeBundles(folder, bundles) {
   for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
     const file = join(folder, relative(ROOT, path));
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+    writeFileSync(file, path.endsWith('.map') ? lineMap(text) : text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
   }
   if (notices !== null) writeFileSync(join(folder, NOTICES_FILE), notices);
 }

@@ -25,7 +25,7 @@ const requested = new Set<string>();
 let isInBackground = false;
 
 /**
- * Reading a map takes a quarter of a second, which a serving member cannot spare. Until the returned function is called,
+ * Reading a map takes a tenth of a second, which a serving member cannot spare. Until the returned function is called,
  * it is read in the background, and traces keep their positions in the bundle meanwhile.
  */
 export function readSourceMapsInBackground(): () => void {
