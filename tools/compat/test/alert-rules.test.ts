@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { problemOf } from '@understudy/membership';
 import { lacks } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { deployPath, deployText } from '../src/deploy-files.js';
@@ -17,4 +18,11 @@ it('each alert says what to do, and fires in a test', () => {
     expect(rule).toMatch(/^ +action: /m);
     expect(tests).toContain(`alertname="${name}"`);
   }
+});
+
+it('each problem that the rules select is one that a member can report', () => {
+  const selectors = deployText('prometheus/alerts.yml').matchAll(/understudy_problems\{[^}]*code=~?"([^"]*)"/g);
+  const codes = [...selectors].flatMap(([, alternatives = '']) => alternatives.split('|'));
+  expect(codes).toContain('under-size');
+  for (const code of codes) expect(() => problemOf(code as Parameters<typeof problemOf>[0], null), code).not.toThrow();
 });

@@ -163,7 +163,8 @@ describe.skipIf(lacks('prometheus', 'promtool', 'openssl'))('with a real Prometh
     await alarms('ACTIVATE');
     const selectors = new Set(RULES.match(/\w+\{job[^}]*\}/g));
     expect(selectors.size).toBeGreaterThan(20);
-    for (const selector of selectors) await hasData(selector);
+    // A problem has a series only while it lasts. `alert-rules.test.ts` checks the codes.
+    for (const selector of selectors) await hasData(selector.replace(/\bcode=~?"[^"]*"/, 'code!=""'));
     await expect.poll(firing, PATIENCE).toEqual(expect.arrayContaining(['KeysDiffer', 'WritesRefused']));
     await alarms('DEACTIVATE');
   });
