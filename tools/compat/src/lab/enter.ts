@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cacheFolder, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
@@ -23,8 +24,8 @@ export interface LabOrder extends LabParts {
   readonly shell?: boolean;
 }
 
-/** With more, two cores are too few for the times that are measured. */
-export const AT_ONCE = 4;
+/** A scenario for each core: one that waits for the CPU would count as a pause of its cluster. */
+export const AT_ONCE = Math.min(4, availableParallelism());
 
 export function lacksLab(): boolean {
   const kubernetes = ['kube-apiserver', 'kube-controller-manager', 'kube-proxy', 'kubectl', 'helm', 'coredns'] as const;
