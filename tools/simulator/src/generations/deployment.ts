@@ -117,10 +117,18 @@ export class Deployment {
 
   /** Cuts these machines off, with name servers that list only what the asking machine can reach. Returns the others. */
   hide(side: readonly Machine[]): Machine[] {
-    const sideOf = (isInside: boolean) => this.machines.filter((machine) => side.includes(machine) === isInside);
-    this.cutOff(side);
-    this.answer = (asker) => sideOf(side.includes(asker)).map(({ hostName }) => hostName);
-    return sideOf(false);
+    const rest = this.machines.filter((machine) => !side.includes(machine));
+    this.separate(side, rest);
+    return rest;
+  }
+
+  /** Cuts two groups off from each other, and hides each from the other's name servers. A machine in neither sees all. */
+  separate(side: readonly Machine[], rest: readonly Machine[]): void {
+    this.cutOff(side, rest);
+    this.answer = (asker) => {
+      const hidden = [...(side.includes(asker) ? rest : []), ...(rest.includes(asker) ? side : [])];
+      return this.machines.filter((machine) => !hidden.includes(machine)).map(({ hostName }) => hostName);
+    };
   }
 
   heal(): void {
@@ -136,9 +144,9 @@ export class Deployment {
     return machines.filter((_, at) => accepted[at]);
   }
 
-  cutOff(side: readonly Machine[]): void {
+  cutOff(side: readonly Machine[], rest: readonly Machine[] = this.machines): void {
     this.tell(`${side.map(({ name }) => name)} are cut off`);
-    for (const { name } of this.machines.filter((machine) => !side.includes(machine))) {
+    for (const { name } of rest.filter((machine) => !side.includes(machine))) {
       for (const other of side) {
         this.fleet.net.silence(name, other.name);
         this.fleet.net.silence(other.name, name);

@@ -14,6 +14,8 @@ const WRITE_MS = 500;
 const HANDOVER_MS = 25_000;
 /** How long the name lags behind a copy that was replaced. */
 const NAME_LAG_MS = 2_000;
+/** A machine has stored by then that it still has a leader. It does so every 5 s at the longest `goneAfterMs`. */
+const SAVED_MS = 6_000;
 /** The lock has most likely been with a standby by then. */
 const STANDBY_TURN_MS = 60_000;
 
@@ -23,6 +25,17 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
     site.cutOff([survivor]);
     await site.run(site.random.below(LAG_MS));
     await lose(site, others);
+  },
+
+  /** Only one machine reaches the last voter, and the name hides that voter from the rest. They must not go on without it. */
+  async 'survivor-hidden'(site) {
+    const [survivor, ...others] = site.voters as [Machine, ...Machine[]];
+    await lose(site, others, async () => {
+      const [, ...rest] = site.random.shuffled(site.machines.filter((machine) => machine !== survivor));
+      site.separate([survivor], rest);
+      await site.run(recoveryMs(site));
+      site.heal();
+    });
   },
 
   /** Preferably while a standby holds the lock: its lease outlives all data. */
@@ -188,7 +201,7 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
 };
 
 /** Only writes that no surviving member has may be lost, and a copy that has seen them must be told. */
-async function lose(site: Deployment, victims: readonly Machine[]): Promise<void> {
+async function lose(site: Deployment, victims: readonly Machine[], meanwhile?: () => Promise<void>): Promise<void> {
   const { fleet, writes } = site;
   const witnesses = site.apps.filter(
     ({ machine }) => !victims.includes(machine) && machine.peer?.member.isLearner === false,
@@ -199,6 +212,7 @@ async function lose(site: Deployment, victims: readonly Machine[]): Promise<void
   const reads = witnesses.map(({ machine }) => writes.keysAt(machine, { serializable: true }));
   writes.keepOnly(new Set((await fleet.done(Promise.all(reads))).flatMap((keys) => [...(keys ?? [])])));
   await site.run(LAG_MS);
+  await meanwhile?.();
   await recover(site, site.machines);
   const expected = fleet.leading.clusterId === clusterId ? '' : 'recent-changes';
   const misled = witnesses.find(({ losses }) => losses.join() !== expected);
@@ -208,8 +222,9 @@ async function lose(site: Deployment, victims: readonly Machine[]): Promise<void
 
 /** `mistaken` have started a cluster while `kept` had their quorum. */
 async function rejoin(site: Deployment, kept: Machine[], mistaken: Machine[]): Promise<void> {
-  // A quick restart does not interrupt the quorum.
+  // A quick restart does not interrupt the quorum, if the disks show that it began after the other cluster did.
   if (site.setup.goneAfterMs > 2 * MEET_MS && site.random.chance(0.5)) {
+    await site.run(SAVED_MS);
     for (const machine of kept) machine.kill();
     for (const machine of kept) machine.start();
     await site.run(2 * MEET_MS);

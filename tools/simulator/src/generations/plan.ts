@@ -17,7 +17,7 @@ const REPEATABLE = [
   'image',
   'load-balancer',
 ] as const;
-export const INCIDENTS = [...REPEATABLE, 'crash-loop'] as const;
+export const INCIDENTS = [...REPEATABLE, 'crash-loop', 'survivor-hidden'] as const;
 export type Incident = (typeof INCIDENTS)[number];
 
 export interface GenerationsSetup {
@@ -34,7 +34,7 @@ export interface GenerationsPlan {
 }
 
 const ROUNDS = 5;
-/** The chance of a last round with a crash loop. There is at most one, since it starts many machines. */
+/** The chance that the last round is a crash loop. There is at most one, since it starts many machines. */
 const CRASH_LOOP = 0.4;
 
 export function generationsPlanOf(seed: number): GenerationsPlan {
@@ -51,6 +51,7 @@ export function generationsPlanOf(seed: number): GenerationsPlan {
     seed: random.word(),
     incident: random.pick([...REPEATABLE, 'majority-lost'] as const),
   }));
-  if (random.chance(CRASH_LOOP)) faults.push({ at: ROUNDS, seed: random.word(), incident: 'crash-loop' });
+  const last = random.chance(CRASH_LOOP) ? 'crash-loop' : 'survivor-hidden';
+  faults.push({ at: ROUNDS, seed: random.word(), incident: last });
   return { setup, faults };
 }

@@ -54,7 +54,11 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'old-generation-wins',
     mistake: 'voters that return claim to have kept their quorum',
-    edits: [{ file: 'apps/server/src/generations/tenure.ts', find: 'isUnbroken ? own', replace: 'true ? own' }],
+    // Either rule alone is enough after a restart.
+    edits: [
+      { file: 'apps/server/src/generations/tenure.ts', find: 'isUnbroken ? own', replace: 'true ? own' },
+      { file: 'apps/server/src/generations/tenure.ts', find: 'restart === undefined ||', replace: 'true ||' },
+    ],
   },
   {
     name: 'successor-always-wins',
