@@ -16,7 +16,7 @@ describe('an alarm', () => {
     ['never-started', 'was added and has not started', learner(4, { ...STALLED, started: false })],
     ['cannot-write', 'cannot write', learner(4, { ...silentFor(1_000), fault: 'disk-full' })],
     ['vote-lost', 'never votes again', learner(4, { ...silentFor(1_000), fault: 'vote-lost' })],
-  ])('%s is the only one for a member that %s', (alarm, words, member) => {
+  ])('%s, and no other, is raised for a member that %s', (alarm, words, member) => {
     expect(actionTexts(planned([...TRIO, member]).full)).toEqual([`raise alarm ${alarm}: ${n(4)} ${words}`]);
   });
 
@@ -33,7 +33,7 @@ describe('an alarm', () => {
     expect(planned([voter(1, FLAPPING), voter(2), voter(3)], { activeSize: 3 }, { standbys }).alarms).toEqual([]);
   });
 
-  it('is raised early, at a removeDelay below learnerStall, only for a learner that an operator added', () => {
+  it('is raised at removeDelay, if that precedes learnerStall, only for an operator-added learner', () => {
     const silent = silentFor(60_000);
     const members = [...TRIO, learner(4, silent), learner(5, { ...silent, origin: 'automation' })];
     expect(planned(members, { removeDelayMs: 60_000 }).alarms).toEqual(['raise stalled 4']);

@@ -27,7 +27,7 @@ describe('a learner that an operator added to replace a voter', () => {
     expect(assigned([...ONE_SILENT, successorOf(2)])).toEqual([[5, undefined]]);
   });
 
-  it('takes its place even if it is promoted by command only', () => {
+  it('is assigned to that voter even if its promotion is manual', () => {
     expect(assigned([...ONE_SILENT, successorOf(5, { promotion: 'manual' })])).toEqual([[5, 6]]);
   });
 

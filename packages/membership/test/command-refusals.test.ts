@@ -106,7 +106,7 @@ describe('replacing', () => {
     expect(replace([voter(1), voter(2), voter(3, DOWN)], 3)).toBe('ok');
   });
 
-  it('names the role of a member that does not vote, and a replacement that is on its way', () => {
+  it('is refused for a non-voter, naming its role, and for a voter that is already being replaced', () => {
     const members = [...TRIO, learner(4, { replaces: 2 })];
     expect(replace(members, 4)).toBe(`not-voter: ${n(4)} is a learner; only voters are replaced`);
     expect(replace(members, 2)).toBe(`replacing: ${n(4)} is already replacing ${n(2)}`);
@@ -132,7 +132,7 @@ describe('promoting', () => {
     [{ recovering: true }, `recovering: ${n(4)} lost a part of its log and is fetching it again`],
     [{ replication: 'probe' }, `probing: it is not known yet where the log of ${n(4)} ends`],
     [sending(null), `${SENT}it is not known yet when it will be ready`],
-  ])('says what the member lacks (%#)', (state, expected) => {
+  ])('is refused with the reason why the member is not eligible (%#)', (state, expected) => {
     expect(promote([...TRIO, learner(4, state)])).toBe(expected);
   });
 
@@ -140,7 +140,7 @@ describe('promoting', () => {
     expect(promote([...TRIO, learner(4, sending(0))])).toContain(SENT);
   });
 
-  it('counts the learner among the voters that have started', () => {
+  it('includes the learner when checking that a quorum of voters has started', () => {
     expect(promote([voter(1), voter(2, UNSTARTED), voter(3, UNSTARTED), learner(4)])).toBe(
       'not-enough-started: 2 of 4 voters would have started; the quorum would be 3',
     );

@@ -17,7 +17,7 @@ describe('a voter that is to be removed', () => {
     expect(planned([...FIVE, successor]).does).toEqual(['transfer to 2']);
   });
 
-  it('stays if its drain is cancelled, and its replacement leaves, even if that one leads', () => {
+  it('stays if its drain is cancelled; its replacement is removed instead, even if it is the leader', () => {
     const given = { activeSize: 5 } as const;
     const comer = { origin: 'automation', replaces: 5 } as const;
     expect(planned([...FIVE, learner(6, comer)], given).does).toEqual(['remove 6 surplus']);
@@ -26,7 +26,7 @@ describe('a voter that is to be removed', () => {
     expect(planned([...FIVE, leads], given, { leaderId: 6 }).does).toEqual(['transfer to 1']);
   });
 
-  it('is replaced if it is the only one', () => {
+  it('can be replaced even if it is the only voter', () => {
     const successor = learner(2, { promotion: 'join', replaces: 1 });
     expect(planned([voter(1), successor]).does).toEqual(['promote 2']);
     expect(planned([voter(1), { ...successor, role: 'voter' }]).does).toEqual(['transfer to 2']);
@@ -60,7 +60,7 @@ describe('a voter that is to be removed', () => {
     });
   });
 
-  it('stays while it is the only one, and the plan says so', () => {
+  it('stays while it is the only voter, and the plan gives that reason', () => {
     const { actions, holds } = plan(view([voter(1, { draining: true })]), policy(), NOW_MS);
     expect(actions).toEqual([]);
     expect(holds.map(({ text }) => text)).toContainEqual(
@@ -105,7 +105,7 @@ describe('with more voters than activeSize', () => {
     expect(planned([voter(1), voter(2), voter(3)], { activeSize: 2 })).toMatchObject({ does: [], holds: ['3 slack'] });
   });
 
-  it('three become one in one step, the leader last', () => {
+  it('three voters shrink to one in a single step that keeps the leader', () => {
     expect(planned([voter(1), voter(2), voter(3)], { activeSize: 1 }).does).toEqual(['remove 2,3 over-size']);
     expect(planned([voter(1, { pinned: true }), voter(2)], { activeSize: 1 }, { leaderId: 2 }).does).toEqual([]);
   });

@@ -26,7 +26,7 @@ describe('a voter that is down', () => {
     ['has been down for 20s (disk-full)', { ...BROKEN, fault: 'disk-full' }],
     ['has not started for 1m30s', { ...BROKEN, started: false }],
     ['has not started for 5s', { ...BROKEN, started: false, addedAtMs: ago(5_000) }],
-  ])('is described as one that %s', (words, state) => {
+  ])('has a hold whose text says that it %s', (words, state) => {
     expect(holdsOf(planned([...PAIR, voter(3, state)], { activeSize: 3 }).full, 3)).toContain(
       `silent-delay: ${n(3)} ${words}; after 30m, it is removed`,
     );
@@ -39,8 +39,8 @@ describe('a voter that is down', () => {
   });
 });
 
-describe('a member that is lost', () => {
-  it('is waited for until failoverAfter if it is a voter without an ordinal', () => {
+describe('a member that lost its data', () => {
+  it('is not removed before failoverAfter if it is a voter without an ordinal', () => {
     const { does, full } = planned([...PAIR, voter(3, { ...silentFor(14_999), lost: true })], { activeSize: 3 });
     expect(does).toEqual([]);
     expect(holdsOf(full, 3)).toContain(

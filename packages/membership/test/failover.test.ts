@@ -19,7 +19,7 @@ describe('a voter that becomes unreachable', () => {
     expect(planned([...trio(SILENT), learner(4, { triggers: { join: false } })]).does).toEqual(['swap 3 for 4']);
   });
 
-  it('is swapped for a failover node, which is promoted for nothing else', () => {
+  it('is swapped with a failover learner, which is promoted for no other purpose', () => {
     const node = learner(4, { promotion: 'failover' });
     expect(planned([...trio(SILENT), node], { activeSize: 3 }).does).toEqual(['swap 3 for 4']);
     expect(planned([voter(1), voter(2), node], { activeSize: 3 })).toMatchObject({
@@ -48,7 +48,7 @@ describe('a voter that becomes unreachable', () => {
     expect(planned([...trio(SILENT), justAdded], given, { standbys }).does).toEqual([]);
   });
 
-  it('waits for an activated standby, although it is slow to begin', () => {
+  it('waits for an activated standby that is slow to start', () => {
     const beginning = learner(4, { origin: 'automation', started: false, ...silentFor(20_000) });
     const { does, holds } = planned([...trio(SILENT), beginning], { activeSize: 3 }, { standbys: [standby(9)] });
     expect(does).toEqual([]);
@@ -61,7 +61,7 @@ describe('a voter that becomes unreachable', () => {
     const flapping = { track: { ...STEADY, falls } };
     const away = silentFor(1_000, { falls });
 
-    it('raises an alarm, and has a standby activated though it answers now', () => {
+    it('raises an alarm, and its standby is activated even while the voter is reachable', () => {
       const reservation = { token: 5, term: 7, purpose: 'failover', forMemberId: 3 } as const;
       expect(planned(trio(flapping), given, { standbys: [standby(9, { reservation })] })).toMatchObject({
         does: ['activate 9 failover 3'],
@@ -102,7 +102,7 @@ describe('a voter that becomes unreachable', () => {
     expect(planned([...trio(SILENT), slow(300_000)], { activeSize: 3 }, rest).does).toEqual(['reserve 9 failover 3']);
   });
 
-  it('gets the next standby soon if the activated one died before it began', () => {
+  it('gets the next standby soon if the activated one died before it started', () => {
     const dead = (silentMs: number) =>
       learner(4, { origin: 'automation', started: false, addedAtMs: NOW_MS - silentMs, ...silentFor(silentMs) });
     const rest = { standbys: [standby(9)] };
@@ -119,7 +119,7 @@ describe('a voter that becomes unreachable', () => {
     expect(planned(trio({}), given, { standbys }).does).toEqual(['release 9']);
   });
 
-  it('has its standby activated with the token: at failoverAfter, or at once with warmReserve', () => {
+  it('triggers the activation of its reserved standby at failoverAfter, or at once with warmReserve', () => {
     const reservation = { token: 5, term: 7, purpose: 'failover', forMemberId: 3 } as const;
     const standbys = [standby(9, { reservation })];
     const late = planned(trio(SILENT), { activeSize: 3 }, { standbys });

@@ -22,7 +22,7 @@ test('the alarm is cleared when the member can write again', () => {
   expect(planned([voter(1), voter(2), voter(3)], {}, { alarms }).alarms).toEqual(['lower cannot-write 3']);
 });
 
-test('a leader that cannot write does not count, and is not swapped while it leads', () => {
+test('a leader that cannot write adds no failure tolerance, and is not swapped while it leads', () => {
   const { does, full } = planned([voter(1, { fault: 'disk-stalled' }), voter(2), voter(3), learner(4)], {
     activeSize: 3,
   });
@@ -38,7 +38,7 @@ test('a majority with full disks is replaced, one with hung disks cannot be', ()
   expect(two('disk-stalled').full.explain).toContain('hold: the voters that answer and can write are not a quorum');
 });
 
-test.each([3, 'auto'] as const)('a voter that never votes again is removed, with activeSize %s', (activeSize) => {
+test.each([3, 'auto'] as const)('a voter with the fault vote-lost is removed, with activeSize %s', (activeSize) => {
   const after = (ms: number) => planned([voter(1), voter(2), voter(3, down('vote-lost', ms))], { activeSize });
   expect(after(1000)).toMatchObject({ does: [], alarms: ['raise vote-lost 3'] });
   expect(after(15_000).does).toEqual(['remove 3 lost']);

@@ -182,7 +182,7 @@ describe.each<Partial<MachineProfile>>([
   { maxRequestBytes: 1000 },
   { maxTxnOps: 9 },
   { heartbeatIntervalMs: 900, electionTimeoutMs: 9000 },
-])('a machine that falls short of the voters with %o', (profile) => {
+])('a machine with less capacity than the voters (%o)', (profile) => {
   const small = inspected(profile);
   const standbys = [standby(8, small)];
   const leaving = { waitsUntilMs: NOW_MS + 15_000, stops: true };
@@ -221,7 +221,7 @@ describe.each<Partial<MachineProfile>>([
   });
 });
 
-it('a voter that a smaller one has replaced stays a learner while it is down, and then gets its vote back', () => {
+it('a voter replaced by a smaller machine stays a learner while down, and is swapped back on return', () => {
   const withFormer = (state: Partial<MemberView>) =>
     planOf([
       ...votersWith({}, CANNOT_GROW),
@@ -231,7 +231,7 @@ it('a voter that a smaller one has replaced stays a learner while it is down, an
   expect(withFormer({})).toEqual(['swap 3 for 4']);
 });
 
-it('the largest of the small standbys is reserved, even beside a small voter', () => {
+it('the largest undersized standby is reserved, even if a voter is undersized too', () => {
   const tiny = inspected({ heapBytes: 20 * MIB });
   const standbys = [standby(8, tiny), standby(9, CANNOT_GROW)];
   expect(planOf([voter(1, inspected()), voter(2, tiny)], standbys).does).toEqual(['reserve 9 size 0']);
@@ -242,12 +242,12 @@ it.each<[string, Partial<StandbyView>, string[]]>([
   ['does not yield to its equal', CANNOT_GROW, ['activate 8 failover 3']],
   ['does not wait for the inspection of another', { inspection: null }, ['activate 8 failover 3']],
   ['does not yield to one that has failed', { ...inspected(), failedActivations: 1 }, ['activate 8 failover 3']],
-])('a small standby that is reserved %s', (_, other, does) => {
+])('a reserved undersized standby %s', (_, other, does) => {
   expect(planOf(ONE_DOWN, [standby(8, { ...CANNOT_GROW, reservation }), standby(9, other)]).does).toEqual(does);
 });
 
 it.each<[string, MemberView['origin'], number, string[]]>([
-  ['loses the vote that the automation gave it once that is half full', 'automation', 150, ['reserve 9 size 3']],
+  ['is replaced once the quota is half full, if the automation added it', 'automation', 150, ['reserve 9 size 3']],
   ['keeps its vote until then', 'automation', 1000, []],
   ['keeps its vote while an operator raises a full quota, one voter at a time', 'operator', 100, []],
 ])('a voter with a lower quota %s', (_, origin, mib, does) => {
@@ -268,7 +268,7 @@ describe('a rollout', () => {
   it.each([
     [1, false],
     [2, true],
-  ])('back to a release with protocol %i, whose standbys do not identify themselves, continues: %s', (max, goesOn) => {
+  ])('that downgrades to protocol %i, with standbys that send no registration id, may continue: %s', (max, goesOn) => {
     const voters = VOTERS.map((one) => ({ ...one, protocol: { min: 1, max: 3 } }));
     const cluster = view(voters, { protocol: 2, standbys: [standby(9, { protocol: { min: 1, max } })] });
     expect(checkRollout(cluster, { memberId: 0, waitingIds: [] }, policy({ activeSize: 3 }), NOW_MS).ok).toBe(goesOn);

@@ -13,11 +13,11 @@ describe('an activeSize of auto', () => {
     ['no learner that waits for a command', { promotion: 'manual' }, 3, 3],
     ['no learner that is drained', { promotion: 'join', draining: true }, 3, 3],
     ['no learner that replaces a voter', { promotion: 'join', replaces: 3 }, 3, 3],
-  ])('is fixed by the first standby, with a place for %s', (_, how, places, size) => {
+  ])('is set to a number when the first standby registers, counting %s', (_, how, places, size) => {
     expect(fateOf(0, [...voters(3), learner(4, how)], {}, STANDBY)[0]).toBe(fixed(size, 'standbys registered', places));
   });
 
-  it('is fixed by a voter that leaves', () => {
+  it('is set to a number when a voter leaves', () => {
     const members = voters(3, { 3: { leaving: { waitsUntilMs: NOW_MS, stops: false } } });
     expect(fateOf(0, members)[0]).toBe(fixed(3, 'a voter leaves', 3));
   });
@@ -36,7 +36,7 @@ describe('activeSize follows the replicas before anything else is done', () => {
     [4, 5, 3],
     [6, 3, 3],
     [6, 5, 5],
-  ])('%i with at most %i voters give %i', (count, maxVoters, size) => {
+  ])('%i replicas with maxVoters %i give activeSize %i', (count, maxVoters, size) => {
     const members = voters(4, { 4: { draining: true } });
     expect(fateOf(4, members, { activeSize: 7 }, { replicas: { count, maxVoters } })).toEqual([
       `size ${size} | set activeSize to ${size}: the replicas are scaled to ${count}`,

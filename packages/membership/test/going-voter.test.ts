@@ -37,7 +37,7 @@ describe('a voter that is drained or replaced', () => {
     ]);
   });
 
-  it('does not wait for the successor of another', () => {
+  it('does not wait for a learner that is assigned to another voter', () => {
     const members = [...voters(5, { 2: DRAINED, 3: DRAINED }), learner(6, BEHIND)];
     expect(planned(members, FIVE).does).toEqual(['remove 3 drained']);
   });
@@ -52,11 +52,11 @@ describe('a voter that is drained or replaced', () => {
   it.each<[string, Changes, string]>([
     ['the leader goes last', { 1: DRAINED, 2: DRAINED }, 'remove 2 drained'],
     ['one that is down goes first', { 2: DRAINED, 3: { ...DRAINED, ...DOWN } }, 'remove 3 drained'],
-  ])('takes turns with others: %s', (_, changes, does) => {
+  ])('is removed in order of priority: %s', (_, changes, does) => {
     expect(planned(voters(7, changes)).does).toEqual([does]);
   });
 
-  it('is held with the reason next if another removal goes first', () => {
+  it('gets the hold "next" if another removal goes first', () => {
     expect(fateOf(3, voters(5, { 2: DRAINED, 3: DRAINED }))).toEqual([
       'remove 2 drained | remove n2: it is drained',
       'next | remove n3: it is drained; another change goes first',
@@ -96,7 +96,7 @@ describe('with an activeSize of 1', () => {
     expect(planned(voters(4, { 2: leaves(0), 3: leaves(0) }), ONE).does).toEqual(['remove 2 left']);
   });
 
-  it('two stay if the third is down, and each hold gives the reason', () => {
+  it('two drained voters stay if the third is down, and each hold gives the reason', () => {
     const { does, holds } = planned(voters(3, { 1: DRAINED, 2: DRAINED, 3: DOWN }), ONE);
     expect(does).toEqual([]);
     expect(holds).toEqual(expect.arrayContaining(['1 slack', '2 slack']));
@@ -115,7 +115,7 @@ describe('a voter that leaves', () => {
     expect(planned(withDrained, THREE).full.nextCheckAtMs).toBe(NOW_MS + 15_000);
   });
 
-  it('does not wait for the successor of another', () => {
+  it('does not wait for the successor of another voter', () => {
     const members = [...voters(5, { 2: leaves(15_000), 3: leaves(15_000) }), learner(6, BEHIND)];
     expect(planned(members, FIVE).does).toEqual(['remove 3 left']);
   });
@@ -147,7 +147,7 @@ describe('a leaving voter that the quorum depends on', () => {
   const fate = (count: number, changes: Changes): string[] =>
     fateOf(3, voters(count, changes), { activeSize: count }).filter((line) => !line.startsWith('no-standby'));
 
-  it('has a voter that is down removed first, if its own machine stops in any case', () => {
+  it('triggers the removal of an unreachable voter first, if its own machine stops regardless', () => {
     expect(fate(3, { 2: DOWN, 3: leaves(0, true) })).toEqual([
       'remove 2 left | remove n2: it is down, and with it the voters would have no quorum once n3 stops',
       'next | n3 leaves after the voters that are down',
@@ -156,10 +156,10 @@ describe('a leaving voter that the quorum depends on', () => {
 
   it.each<[string, Changes]>([
     ['its machine may keep running', { 2: DOWN, 3: leaves(0) }],
-    ['it still has patience', { 2: DOWN, 3: leaves(1, true) }],
+    ['its waitsUntilMs has not passed', { 2: DOWN, 3: leaves(1, true) }],
     ['no working voter would stay', { 1: leaves(0), 2: DOWN, 3: leaves(0, true) }],
     ['the other voter is only being sent a snapshot', { 2: { replication: 'snapshot' }, 3: leaves(0, true) }],
-  ])('stays, and has nobody removed, if %s', (_, changes) => {
+  ])('stays, and no other voter is removed, if %s', (_, changes) => {
     expect(fate(3, changes)).toEqual([STAYS]);
   });
 
@@ -183,7 +183,7 @@ describe('a replica that is scaled away', () => {
     );
   });
 
-  it('keeps its copy of the data while no replica that stays votes, unless it is down', () => {
+  it('is kept until one of the remaining replicas is a voter, unless it is down', () => {
     const away = { 1: { ordinal: 1 }, 2: { ordinal: 2 }, 3: { ordinal: 3 } };
     expect(fateOf(3, voters(3, away), ONE, scaledTo(1))).toEqual([
       'replacing | n3 leaves when one of the replicas that stay votes',

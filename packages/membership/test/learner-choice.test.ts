@@ -17,11 +17,11 @@ describe('the vote of an unreachable voter', () => {
     ['the one that was added to replace it', { promotion: 'failover' }, { replaces: 3, ...BEHIND }],
     ['one that is ready, before one that is not stable yet', { promotion: 'failover', ...UNSTABLE }, BEHIND],
     ['a failover learner, so that the other stays free', {}, { promotion: 'failover', ...BEHIND }],
-    ['the one that is closer', BEHIND, {}],
-    ['the closer one, if the other was to replace a voter that is gone', { replaces: 9, ...BEHIND }, {}],
+    ['the one with less lag', BEHIND, {}],
+    ['the one with less lag, if the other was to replace a removed voter', { replaces: 9, ...BEHIND }, {}],
     ['one that is not drained', { draining: true }, BEHIND],
     ['a join learner', { promotion: 'manual' }, { promotion: 'join' }],
-  ])('goes, of two learners, to %s', (_, other, chosen) => {
+  ])('given two learners, goes to %s', (_, other, chosen) => {
     const members = [...ONE_FAILED, learner(4, other), learner(5, chosen)];
     expect(planned(members, { activeSize: 3 }).does).toEqual(['swap 3 for 5']);
   });
@@ -68,7 +68,7 @@ describe('a learner', () => {
       `slow: ${n(4)} took 4s to catch up last time; a voter must within 1s, the election timeout`,
     ],
     [{ protocol: null }, `protocol: ${n(4)} has not reported its protocol versions`],
-  ])('is held with the reason (%#)', (state, expected) => {
+  ])('has a hold that says why it is not promoted (%#)', (state, expected) => {
     expect(holdsOf(planned([...TRIO, learner(4, state)], { activeSize: 3 }).full, 4)).toEqual([expected]);
   });
 
@@ -82,7 +82,7 @@ describe('a learner', () => {
     expect(planned([...TRIO, learner(4, { draining: true })]).does).toEqual(['remove 4 drained']);
   });
 
-  it('is promoted whatever autoPromote says if it was added to vote', () => {
+  it('is promoted regardless of autoPromote if it is a join learner', () => {
     const members = [...TRIO, learner(4, { promotion: 'join' })];
     expect(planned(members, { autoPromote: NO_TRIGGERS }).does).toEqual(['promote 4']);
   });
@@ -101,13 +101,13 @@ describe('a learner that an operator added to replace a voter', () => {
     expect(planned([...TRIO, successor(4, 3, UNSTABLE)], { activeSize: 3 }).does).toEqual(['promote 4']);
   });
 
-  it('waits for another that has less lag', () => {
+  it('waits while another replacement with less lag is promoted first', () => {
     const { does, full } = planned([...TRIO, successor(4, 2, BEHIND), successor(5, 3)], { activeSize: 3 });
     expect(does).toEqual(['promote 5']);
     expect(holdsOf(full, 4)).toEqual([`next: ${n(4)} is ready, and waits for the change that goes first`]);
   });
 
-  it('needs a command again if that member is gone, or votes no longer', () => {
+  it('needs a manual promotion if the member to replace was removed or demoted', () => {
     for (const old of [[], [learner(5, { promotion: 'manual' })]]) {
       const { does, holds } = planned([...TRIO, successor(4, 5), ...old], { activeSize: 3 });
       expect([does, holds[0]]).toEqual([[], '4 manual']);
@@ -115,10 +115,10 @@ describe('a learner that an operator added to replace a voter', () => {
   });
 });
 
-describe('the only voter', () => {
+describe('a single-voter cluster', () => {
   const scaledTo = (count: number) => ({ replicas: { count, maxVoters: 3 } });
 
-  it.each([{}, scaledTo(3)])('gets no second one while three are wanted (%j)', (rest) => {
+  it.each([{}, scaledTo(3)])('does not promote a lone learner if activeSize is 3 (%j)', (rest) => {
     const { does, full } = planned([voter(1), learner(2)], { activeSize: 3 }, rest);
     expect(does).toEqual([]);
     expect(holdsOf(full, 2)).toEqual([
@@ -126,13 +126,13 @@ describe('the only voter', () => {
     ]);
   });
 
-  it('gets a second one if it is drained, or if its vote moves to a lower ordinal', () => {
+  it('promotes a lone learner if the voter is drained, or the learner has a lower ordinal', () => {
     expect(planned([voter(1, { draining: true }), learner(2)], { activeSize: 1 }).does).toEqual(['promote 2']);
     const replicas = [voter(1, { ordinal: 1 }), learner(2, { ordinal: 0 })];
     expect(planned(replicas, { activeSize: 1 }, scaledTo(2)).does).toEqual(['promote 2']);
   });
 
-  it('gets two in one step, whose ids are ascending', () => {
+  it('promotes two learners in one step, listed by ascending id', () => {
     const { does, full } = planned([voter(1), learner(2, BEHIND), learner(3)]);
     expect(does).toEqual(['promote 2,3']);
     expect(actionTexts(full)).toEqual([`promote ${n(3)}, 0 entries behind and ${n(2)}, 10 entries behind`]);

@@ -38,7 +38,7 @@ describe('a learner is removed', () => {
     ]);
   });
 
-  it('in the order of the ids, among readers too', () => {
+  it('in id order, with readers in the same sequence', () => {
     const drained = [learner(5, { draining: true }), voter(4, { role: 'reader', draining: true })];
     expect(planned([...voters(3), ...drained], THREE)).toMatchObject({ does: ['remove 4 drained'], holds: ['5 next'] });
   });

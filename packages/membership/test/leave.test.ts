@@ -27,7 +27,7 @@ describe('in every cluster of up to five voters that stay, leave or are down', {
     }
   });
 
-  it('no voter that is down is removed for a leaving voter whose machine need not stop', () => {
+  it('an unreachable voter is never removed to unblock a leaving voter whose machine can keep running', () => {
     for (const fates of LED) {
       const { cluster } = comeToRest(leavingCluster(fates, 0, false));
       expect(votersOf(cluster.view).filter(({ answers }) => !answers)).toHaveLength(count(fates, 'down'));

@@ -90,7 +90,7 @@ describe('removing a member', () => {
     expect(remove(THREE, 3)).toBe('ok');
   });
 
-  it('is refused when those that are left and answer would be no quorum', () => {
+  it('is refused when the remaining reachable voters would not form a quorum', () => {
     const hurt = view([voter(1), voter(2), voter(3, { answers: false })]);
     expect(remove(hurt, 2)).toBe('unhealthy');
     expect(remove(hurt, 2, LAX)).toBe('ok');

@@ -40,7 +40,7 @@ describe.each(['learners', 'standbys'])('moves between zones to %s', (spares) =>
     }
   });
 
-  it('take the vote of a machine without a zone, and give it none', () => {
+  it('replace a voter that has no zone, and never promote a machine that has none', () => {
     const after = (zones: string[]) =>
       votersOf(comeToRest(clusterOf(inZones(zones), 3, spares)).cluster.view).map(({ zone }) => zone);
     expect(after(['', 'a', 'b', 'c'])).toEqual(['a', 'b', 'c']);
@@ -123,13 +123,13 @@ describe.each(['heapBytes', 'diskBytes'])('a voter with too few %s', (field) => 
     ]);
   });
 
-  it('has only a standby reserved that is known to be larger', () => {
+  it('causes a standby to be reserved only if that standby is known to have more capacity', () => {
     const members = [100, 100, 10].map((mib, at) => voter(at + 1, sized(mib)));
     const standbys = [standby(7), standby(8, sized(10)), standby(9, sized(100))];
     expect(planned(members, THREE, { stateSize, standbys }).does).toEqual(['reserve 9 size 3']);
   });
 
-  it('does not get its vote back for its zone, whatever the sizes are', () => {
+  it('is not swapped back in to balance zones, for any combination of capacities', () => {
     for (const sizes of lists([70, 80, 100, 200], 4)) {
       for (const zones of ['abca', 'aabc', 'aaab']) {
         const { actions } = way(

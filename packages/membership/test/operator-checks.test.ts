@@ -25,7 +25,7 @@ describe('a join learner that is pending', () => {
     expect(reasonOf(checkAddMember(down, { ...request, role: 'voter' }, policy()))).toBe('unhealthy');
   });
 
-  it('keeps the last healthy voter beside it from being removed, as if it voted already', () => {
+  it('counts as an unavailable voter in the quorum check for a removal', () => {
     expect(reasonOf(checkRemoveMember(view([voter(1), voter(2)]), 2))).toBe('ok');
     const result = checkRemoveMember(view([voter(1), voter(2), JOINING]), 2);
     expect(result).toMatchObject({
@@ -91,7 +91,7 @@ describe('replacing and draining', () => {
     expect(reasonOf(checkReplace(view(TRIO), taken, policy()))).toBe('peer-url-exists');
   });
 
-  it('replace without a named machine needs a standby, or a learner that needs no command', () => {
+  it('replace without a named machine needs a standby, or a learner with automatic promotion', () => {
     const check = (...given: Parameters<typeof view>) => checkReplaceByStandby(view(...given), 2, policy());
     expect(check(TRIO)).toMatchObject({
       reason: 'no-standby',
@@ -115,7 +115,7 @@ describe('replacing and draining', () => {
     expect(reasonOf(checkDrain(view(TRIO), 9))).toBe('not-found');
   });
 
-  it('neither is allowed if it could never end, and the error says what to do instead', () => {
+  it('both are refused if they could never complete, and the error says what to do instead', () => {
     expect(checkDrain(view(TRIO), 1, policy())).toMatchObject({
       reason: 'two-voters',
       text:

@@ -134,7 +134,7 @@ describe('plan', () => {
     });
   });
 
-  it('goes to two voters if two are wanted, and continues from two that an operator made', () => {
+  it('grows to two voters if activeSize is 2, and from two existing voters to three', () => {
     expect(planned([voter(1), learner(2)], { activeSize: 2 })).toMatchObject({ promoted: [2] });
     expect(planned([voter(1), voter(2), learner(3)])).toMatchObject({ promoted: [3] });
   });

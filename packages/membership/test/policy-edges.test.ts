@@ -44,7 +44,7 @@ describe('a policy', () => {
   it.each<PolicySettings>([
     { removeDelayMs: 60_000, failoverAfterMs: 60_000 },
     { removeDelayMs: 60_000, standbySyncIntervalMs: 20_000 },
-  ])('may be exactly at the limit that one setting gives another: %j', (given) => {
+  ])('accepts a value exactly at the limit imposed by another setting: %j', (given) => {
     expect(resolvePolicy(given)).toMatchObject({ ok: true, policy: given });
   });
 

@@ -45,7 +45,7 @@ describe('replicas', () => {
   it.each<Partial<Policy>>([
     { paused: true },
     { autoPromote: { join: false, size: false, failover: false }, maxAutoRemovals: 0, maxLearners: 1 },
-  ])('move the votes that are scaled away in spite of %j', (settings) => {
+  ])('a scale-down moves all votes to the remaining replicas despite %j', (settings) => {
     for (const voting of [1, 3, 5].flatMap((size) => subsets(5, size))) {
       for (const count of [1, 3]) {
         const start = with_(replicaCluster('aaaaa', voting, voting.at(-1) as number), scaledTo(count));
@@ -62,13 +62,13 @@ describe('replicas', () => {
     ['demoted', [learner(1, { ordinal: 0, promotion: 'manual' })], []],
     ['a reader', [learner(1, { ordinal: 0, role: 'reader' })], []],
     ['without its volume', [pod(0, { lost: true, ...silentFor(9_000) })], []],
-  ])('give the vote to the only one that stays, even if it is %s', (_what, members, standbys) => {
+  ])('a scale-down to one makes the remaining replica the voter, even if it is %s', (_what, members, standbys) => {
     const start = view([...members, pod(1), pod(2)], { leaderId: 2, standbys, ...scaledTo(1) });
     const { cluster } = comeToRest({ view: start, policy: policy({ activeSize: 3, paused: true }), nextId: 1_000 });
     expect(ordinalsOf(votersOf(cluster.view))).toEqual([0]);
   });
 
-  it('reassign a standby from a voter that is down to one that is leaving', () => {
+  it('a standby reserved for an unreachable voter is reassigned to a leaving voter', () => {
     const down = view([pod(0), pod(1, silentFor(2_000)), pod(2)], {
       standbys: [standby(20, { ordinal: 3 })],
       ...scaledTo(4),
@@ -82,17 +82,17 @@ describe('replicas', () => {
     );
   });
 
-  it('change nothing while their number is unknown', () => {
+  it('nothing changes while the replica count is unknown', () => {
     expect(comeToRest(replicaCluster('aaaaa', [0, 3, 4], 4)).actions).toEqual([]);
   });
 
-  it('keep their voters while the only one that stays is away', () => {
+  it('a scale-down waits while the only remaining replica is down', () => {
     const { does, holds } = planned([pod(1), pod(2), pod(3)], { activeSize: 1 }, { leaderId: 2, ...scaledTo(1) });
     expect(does).toEqual([]);
     expect(holds).toEqual(expect.arrayContaining(['2 replacing', '3 replacing', '4 replacing']));
   });
 
-  it('move no vote while a voter has just been down, or to a machine that keeps failing', () => {
+  it('no vote moves right after a voter outage, or to a standby whose activations keep failing', () => {
     const moves = (second: MemberView, failedActivations = 0): string[] => {
       const standbys = [standby(20, { ordinal: 1, failedActivations })];
       return planned([pod(0), second, pod(4)], { activeSize: 3 }, { standbys, ...scaledTo(5) }).does;
@@ -102,7 +102,7 @@ describe('replicas', () => {
     expect(moves(pod(2), 3)).toEqual([]);
   });
 
-  it('remove a member that lost its volume after a few seconds, and forget standbys that are scaled away', () => {
+  it('a member that lost its volume is removed within seconds, and scaled-away standbys are dropped', () => {
     const lostFor = (ms: number) =>
       planned([pod(0), pod(1), pod(2, { lost: true, ...silentFor(ms) })], { activeSize: 3 }, scaledTo(3));
     expect(lostFor(1_000).full.nextCheckAtMs).toBe(NOW_MS + 4_000);
@@ -140,7 +140,7 @@ describe('a rollout', () => {
     expect(waits(0, [voter(1), voter(2)], 3, { standbys: [standby(20)] })).toMatch(/there are 2 voters/);
   });
 
-  it('waits while a voter has no quorum of connections without the next one that stops', () => {
+  it('waits if stopping one more voter could leave the asking voter without links to a quorum', () => {
     const check = (count: number, unconnectedIds: number[], memberId = 2) => {
       const members = Array.from({ length: count }, (_, ordinal) => pod(ordinal));
       const question = { memberId, waitingIds: [], unconnectedIds };
@@ -152,7 +152,7 @@ describe('a rollout', () => {
     expect(check(3, [3], 0).ok).toBe(true);
   });
 
-  it('goes on if it can never be safe, as soon as there is a second copy of the data', () => {
+  it('continues in a cluster too small to survive a failure, unless a learner is still joining', () => {
     expect(waits(0, [pod(0)], 1, { standbys: [standby(20, { ordinal: 1 })], ...scaledTo(2) })).toBe('');
     expect(waits(2, [voter(1), voter(2)], 3)).toBe('');
     expect(waits(2, [voter(1), learner(2)], 3)).toBe('');
@@ -160,7 +160,7 @@ describe('a rollout', () => {
     expect(waits(2, [voter(1), learner(2), learner(3)], 3)).not.toBe('');
   });
 
-  it('leaves one voter ready for clients: the lowest, or else the leader if all others wait', () => {
+  it('keeps one voter ready for clients: the lowest ordinal, or else the leader if all others wait', () => {
     expect(waits(2, [pod(0, DOWN), pod(1), pod(2)], 3, { leaderId: 3, ...scaledTo(3) })).toBe('');
     expect(waits(9, [pod(1), pod(2), learner(9, { ordinal: 0 })], 3, { leaderId: 2, ...scaledTo(3) })).not.toBe('');
     const members = [voter(1), voter(2), voter(3, DOWN)];

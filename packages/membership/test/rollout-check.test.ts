@@ -64,7 +64,7 @@ describe('a rollout', () => {
 describe('the voter that is kept ready for clients', () => {
   const TWO_DOWN = waits(`${n(4)} is down, ${n(5)} is down`);
 
-  it('has the lowest ordinal of all that work', () => {
+  it('is the working voter with the lowest ordinal', () => {
     const answers = [1, 2, 3].map((memberId) => ask(numbered(voters(5, 2)), 5, { memberId }));
     expect(answers).toEqual(['ok', TWO_DOWN, TWO_DOWN]);
   });

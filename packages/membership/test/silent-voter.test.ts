@@ -37,7 +37,7 @@ describe('the swap of a voter', () => {
     expect(fateOf(5, [...voters(5, { 5: old }), learner(6, comer)], FIVE)).toContain(fate);
   });
 
-  it('is not made for one that is drained: that one is not to stay as a learner', () => {
+  it('is not used for a drained voter, which must not remain as a learner', () => {
     expect(planned([...voters(5, { 5: { draining: true, ...DUE } }), learner(6)], FIVE).does).toEqual(['promote 6']);
   });
 

@@ -73,7 +73,7 @@ describe('a standby', () => {
     expect(holdsOf(full, 0)).toEqual([`next: ${s(9)} is to be activated, and waits for the change that goes first`]);
   });
 
-  it('waits while maxLearners is reached, counting a learner that is about to begin', () => {
+  it('waits while maxLearners is reached, counting a learner that has yet to start', () => {
     const begins = learner(5, { ...SUSPECT, origin: 'automation', started: false });
     const members = [...TRIO, learner(4, { promotion: 'manual' }), begins];
     const standbys = [reserved(9, 'size', 0)];
@@ -97,7 +97,7 @@ describe('a standby', () => {
     );
   });
 
-  it('is not taken if it is scaled away, or too old for the protocol of the cluster', () => {
+  it('is not reserved if a scale-down excludes it, or it does not support the cluster protocol', () => {
     const standbys = [standby(8, { ordinal: 3, protocol: { min: 1, max: 2 } }), standby(9)];
     const rest = { standbys, protocol: 2, replicas: { count: 3, maxVoters: 3 } };
     expect(holdsOf(planned(PAIR, { activeSize: 3 }, rest).full, 0)).toEqual([
@@ -108,7 +108,7 @@ describe('a standby', () => {
   it.each<[string, Partial<StandbyView>]>([
     ['unreachable for removeDelay', { lastSeenMs: NOW_MS - 1_800_000 }],
     ['scaled away', { ordinal: 5 }],
-  ])('is forgotten, with its reservation, if it is gone and %s', (words, state) => {
+  ])('is dropped from the registry, with its reservation, if it is disconnected and %s', (words, state) => {
     const standbys = [reserved(9, 'size', 0), standby(8)].map((one) => ({ ...one, connected: false, ...state }));
     const { full } = planned(TRIO, { activeSize: 3 }, { standbys, replicas: { count: 3, maxVoters: 3 } });
     const text = `forget 2 standbys that were ${words}`;

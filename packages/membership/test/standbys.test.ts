@@ -76,7 +76,7 @@ describe('standbys', () => {
     expect(planned([...PAIR, ...dead], { activeSize: 3 }, { standbys }).does).toEqual(['activate 9 size 0']);
   });
 
-  it('are chosen so that no zone gets most of the voters, counting those on their way', () => {
+  it('are chosen so that no zone gets a majority of the voters, counting learners that are catching up', () => {
     const zones = ['a', 'b', 'c'];
     const trio = zones.map((zone, at) => voter(at + 1, { zone }));
     const standbys = [5, 6, 7, 8, 9, 10].map((id) => standby(id, { zone: id < 9 ? 'a' : (zones[id - 8] ?? '') }));
@@ -107,7 +107,7 @@ describe('standbys', () => {
     expect(planned([...PAIR, voter(3)], { activeSize: 3 }, { standbys }).does).toEqual([]);
   });
 
-  it('never set activeSize to an even number, lower it for a drain, or set it while they are drained', () => {
+  it('set activeSize to an odd number that includes draining voters; a drained standby does not set it', () => {
     const standbys = [standby(9)];
     expect(planned(PAIR, {}, { standbys }).does).toEqual(['size 3']);
     expect(planned(PAIR, {}, { standbys: [standby(9, { drained: true })] }).does).toEqual([]);
@@ -136,7 +136,7 @@ describe('standbys', () => {
   });
 });
 
-it('no-replacement waits for a usable standby that may still be looking for the leader', () => {
+it('delay the no-replacement alarm while a usable one may still be reconnecting to the leader', () => {
   const members = [voter(1), voter(2), voter(3, silentFor(60_000))];
   const after = (ms: number, standbyOnly = false) =>
     planned(

@@ -27,17 +27,17 @@ describe('a drain', () => {
     expect(verdict(checkDrain(view(members), id))).toBe('ok');
   });
 
-  it('counts no more standbys than activeSize has places for', () => {
+  it('does not count standbys whose activation would exceed activeSize', () => {
     const cluster = view(TRIO, { standbys: [standby(9)] });
     expect(checkDrain(cluster, 3, policy({ activeSize: 2 }))).toMatchObject({ reason: 'two-voters' });
   });
 
-  it('says of a standby that fills an empty place that it is needed, not that it is reserved', () => {
+  it('is refused with "needed for another place" if the only standby must fill an existing vacancy', () => {
     const refusal = verdict(checkDrain(view(PAIR, { standbys: [standby(9)] }), 2, policy({ activeSize: 3 })));
     expect(refusal).toContain('no standby can be activated: 1 needed for another place');
   });
 
-  it('is refused if a pinned voter would stay beside the one that is wanted', () => {
+  it('is refused with activeSize 1 if two voters would remain because one is pinned', () => {
     const one = policy({ activeSize: 1 });
     expect(checkDrain(view(TRIO), 2, one).ok).toBe(true);
     expect(checkDrain(view([...PAIR, voter(3, { pinned: true })]), 2, one)).toMatchObject({ reason: 'two-voters' });
@@ -73,7 +73,7 @@ describe('a replacement without a named machine', () => {
     ['a drained learner', DRAINED],
     ['a learner that lost its data', { lost: true }],
     ['a learner that lost its votes', { fault: 'vote-lost' }],
-  ])('does not count on %s', (_, state) => {
+  ])('does not accept %s as the successor', (_, state) => {
     const check = checkReplaceByStandby(view([...TRIO, learner(4, state)]), 2, policy());
     expect(check).toMatchObject({ reason: 'no-standby' });
   });
@@ -81,13 +81,13 @@ describe('a replacement without a named machine', () => {
   it.each<[StandbyView[], string]>([
     [[standby(9)], 'no standby is activated, since autoPromote is without size'],
     [[], 'there is no standby'],
-  ])('blames autoPromote only if there are standbys (%#)', (standbys, why) => {
+  ])('names autoPromote in its refusal only if there are standbys (%#)', (standbys, why) => {
     const rules = policy({ autoPromote: { join: true, size: false, failover: true } });
     expect(verdict(checkReplaceByStandby(view(TRIO, { standbys }), 2, rules))).toContain(`its place: ${why};`);
   });
 });
 
-describe('beside the only voter', () => {
+describe('in a single-voter cluster', () => {
   const leave = (other: MemberView, id: number): string =>
     verdict(checkLeave(view([voter(1), other]), id, policy(), NOW_MS));
 
@@ -95,7 +95,7 @@ describe('beside the only voter', () => {
     expect(leave(learner(2, MANUAL), 2)).toBe('ok');
   });
 
-  it('a learner lets that voter leave if it needs no command to take the place', () => {
+  it('the voter may leave if a learner can be promoted automatically to replace it', () => {
     expect(leave(learner(2, FOR_SIZE), 1)).toBe('ok');
     expect(leave(learner(2, MANUAL), 1)).toBe(
       `last-voter: ${n(1)} is the only voter, and nobody can take its place: there is no standby`,
@@ -110,7 +110,7 @@ describe('the next leader', () => {
     [DRAINED, BEHIND, 3],
     [BEHIND, DRAINED, 2],
     [DRAINED, { ...DRAINED, ...BEHIND }, 2],
-  ])('is a drained voter only if there is no other: of %j and %j, it is voter %i', (second, third, id) => {
+  ])('is a drained voter only as a last resort: candidates %j and %j give voter %i', (second, third, id) => {
     expect(pickTransferTarget(view([voter(1), voter(2, second), voter(3, third)]))).toEqual({ ok: true, id });
   });
 

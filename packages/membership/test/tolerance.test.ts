@@ -39,7 +39,7 @@ it.each([
   ['with a broken link', voters('abc', 23), 'bc'],
   ['with one down', [...voters('ab'), voter(3, { zone: 'c', ...silentFor(5000) })], 'c'],
   ['with one in an unknown zone', voters('ab '), ''],
-])('the zones that may be lost, for voters %s', (_, members, expected) => {
+])('zoneTolerance reports which zone outages the cluster survives, for voters %s', (_, members, expected) => {
   const survived = zoneTolerance(view(members)).filter(({ survivesLoss }) => survivesLoss);
   expect(survived.map(({ zone }) => zone).join('')).toBe(expected);
 });

@@ -33,7 +33,7 @@ describe('a vote among replicas', () => {
     expect(planWith(members, how)).toMatchObject({ does: [], holds: [] });
   });
 
-  it('stays until the last move has ended', () => {
+  it('does not move until the previous move has completed', () => {
     expect(planWith(pods([0, 2, 3, 4]), { ordinal: 1 }).does).toEqual(['remove 4 over-size']);
   });
 

@@ -8,25 +8,25 @@ const DOWN = silentFor(1_000);
 const PINNED = { pinned: true };
 
 describe('the failure tolerance blocks the removal of a voter', () => {
-  it('if the others would be no quorum', () => {
+  it('if the other reachable voters would not form a quorum', () => {
     expect(fateOf(2, voters(5, { 2: DRAINED, 4: DOWN, 5: DOWN }))).toEqual([
       'slack | n2 stays: of the other voters, too few answer to be a quorum without it',
     ]);
   });
 
-  it('that is drained, if no other could fail afterwards', () => {
+  it('that is drained, if the cluster would then survive no failure', () => {
     expect(fateOf(2, voters(5, { 2: DRAINED, 5: DOWN }))).toEqual([
       'slack | n2 stays: without it no other voter could fail; at least 1 must be able to',
     ]);
   });
 
-  it('that is over-size, if fewer could fail afterwards than the wanted size tolerates', () => {
+  it('beyond activeSize, if the cluster would then survive fewer failures than activeSize implies', () => {
     expect(fateOf(6, voters(7, { 7: { ...PINNED, ...DOWN } }), { activeSize: 5 })).toEqual([
       'slack | n6 stays: without it only 1 other voter could fail; at least 2 must be able to',
     ]);
   });
 
-  it('that answers, if two would be left, even if two are wanted', () => {
+  it('that is reachable, if two voters would remain, even with activeSize 2', () => {
     expect(fateOf(3, voters(3), { activeSize: 2 })).toEqual(['slack | n3 stays: without it no other voter could fail']);
   });
 
@@ -48,14 +48,14 @@ describe('the failure tolerance blocks the removal of a voter', () => {
   });
 });
 
-describe('one of three voters stays, since two would be left,', () => {
+describe('to avoid a two-voter cluster, one of three voters is kept', () => {
   const TWO = 'two-voters | without n3 two voters would be left, and two stop when either fails';
 
   it.each<[string, Changes, string]>([
     ['drained', { 3: DRAINED }, `${TWO}; it leaves when another one votes`],
     ['replaced', { 2: { replaces: 3 } }, `${TWO}; it leaves when another one votes`],
     ['silent for longer than removeDelay', { 3: silentFor(3_600_000) }, TWO],
-  ])('if it is %s', (_, changes, held) => {
+  ])('even if it is %s', (_, changes, held) => {
     expect(fateOf(3, voters(3, changes), { activeSize: 3 }).at(-1)).toBe(held);
   });
 });
@@ -88,7 +88,7 @@ describe('maxAutoRemovals', () => {
     [2, [60, 240], `removal-limit for 1m | ${waits('n4', 2)}`],
     [2, [180, 60, 240], `removal-limit for 2m | ${waits('n4', 2)}`],
     [0, [], `removal-limit | ${waits('n4', 0)}`],
-  ])('of %i, after removals %j seconds ago, decides whether and when the next follows', (most, ages, fate) => {
+  ])('of %i, with removals %j seconds ago, decides if and when another is allowed', (most, ages, fate) => {
     const removals = ages.map((seconds) => ({ atMs: NOW_MS - seconds * 1_000, memberIds: [9] }));
     expect(fateOf(4, voters(4), { activeSize: 3, maxAutoRemovals: most }, { removals })).toEqual([fate]);
   });
@@ -100,7 +100,7 @@ describe('maxAutoRemovals', () => {
   });
 });
 
-describe('of more voters than activeSize', () => {
+describe('with more voters than activeSize', () => {
   const replica = (ordinal: number, zone = ''): Partial<MemberView> => ({ ordinal, zone });
 
   it.each<[string, Changes, number, string]>([

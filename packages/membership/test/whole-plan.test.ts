@@ -36,7 +36,7 @@ describe('a plan in which all actions are blocked', () => {
     expect(holdsOf(full, 0)).toEqual([why]);
   });
 
-  it('tells what it would do only during a pause', () => {
+  it('lists the blocked actions only if the cause is a pause', () => {
     const members = [...TRIO, learner(4)];
     const state = '3 of 3 voters answer; quorum 2, spare voters 1';
     expect(planned(members, { paused: true }).full.explain).toEqual([
@@ -52,7 +52,7 @@ describe('a plan in which all actions are blocked', () => {
 });
 
 describe('a plan', () => {
-  it('acts if the quorum needs the voters whose disks are full', () => {
+  it('still acts if there is a quorum only when voters with full disks are counted', () => {
     const members = [voter(1), voter(2, FULL), voter(3, FULL), voter(4, DOWN), voter(5, silentFor(60_000))];
     expect(planned([...members, learner(6)], { activeSize: 5 }).does).toEqual(['swap 5 for 6']);
   });
@@ -64,7 +64,7 @@ describe('a plan', () => {
     expect(holds).toContain('6 slack');
   });
 
-  it('does nothing else while activeSize does not follow the replicas', () => {
+  it('adjusts activeSize to the replica count before any other action', () => {
     const replicas = { count: 5, maxVoters: 5 };
     const { does, holds } = planned([...TRIO, learner(4)], { activeSize: 1 }, { replicas });
     expect([does, holds]).toEqual([['size 5'], []]);

@@ -62,7 +62,10 @@ export function areVotersInspected({ voters }: Situation): boolean {
   return voters.every(({ inspection }) => inspection !== null);
 }
 
-/** True if `successor` replaces `old`: an operator said so, or `old` is drained, which the operator may cancel. */
+/**
+ * Whether `successor` is the replacement for `old`. One that an operator added always counts; one that the automation
+ * added counts only while `old` is draining, since a drain can be cancelled.
+ */
 export function takesPlaceOf(
   successor: Pick<MemberView, 'replaces' | 'origin'>,
   old: Pick<MemberView, 'id' | 'draining'>,

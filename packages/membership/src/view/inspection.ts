@@ -13,9 +13,9 @@ export interface Inspection {
 
 /** The capacity of a machine, and the settings that must agree among voters. A missing size is no limit. */
 export interface MachineProfile {
-  /** Disk space for the state: what is free, and what its own copy takes already. */
+  /** Disk space available for the replicated state: free space plus what the state already uses on this machine. */
   readonly diskBytes?: number | undefined;
-  /** The heap that is available for the state; `totalBytes` is the same for all memory. */
+  /** The heap available for the state. `totalBytes` is the corresponding figure for all memory, heap or not. */
   readonly heapBytes?: number | undefined;
   readonly totalBytes?: number | undefined;
   readonly canWrite: boolean;

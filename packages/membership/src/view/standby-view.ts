@@ -15,7 +15,10 @@ export type StandbyPurpose =
   /** A voter is being drained, or leaves. */
   | 'drain';
 
-/** A reservation of a standby. It is replicated, and the entry that activates the standby must name its token. */
+/**
+ * Marks a standby as chosen for a later activation. Reservations are replicated, and the log entry that activates the
+ * standby is refused unless it carries the reservation's `token`.
+ */
 export interface Reservation {
   /** The fencing token; the executor makes a new one for each reservation. */
   readonly token: number;
@@ -24,7 +27,7 @@ export interface Reservation {
    */
   readonly term: number;
   readonly purpose: StandbyPurpose;
-  /** The voter that the standby would replace; 0 for a place that is empty. */
+  /** The voter that the standby would replace; 0 if it would fill a vacancy. */
   readonly forMemberId: number;
 }
 

@@ -46,7 +46,10 @@ export function restoreTrack(record: TrackRecord, appliedAtMs: number): MemberHe
   };
 }
 
-/** Whether the record must be replicated anew: a silence or a down-time began or ended. Ages need no new record. */
+/**
+ * Whether `track` must be replicated because an outage or a down-time began or ended since `saved`. Elapsed time alone
+ * needs no new record.
+ */
 export function isTrackNews(saved: MemberHealth | undefined, track: MemberHealth): boolean {
   if (saved === undefined) return track.silentSinceMs !== null;
   return (
