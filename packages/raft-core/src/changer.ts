@@ -14,7 +14,7 @@ export type ConfChangeOutcome =
     }
   | { readonly ok: false; readonly reason: string };
 
-/** The configuration after a change of any kind; a reason in words if the change is not possible. */
+/** Returns the configuration after a simple or joint change, or a message that says why the change is invalid. */
 export function nextConfState(from: ConfState, change: ConfChange): ConfChangeOutcome {
   if (leavesJoint(change)) return leaveJoint(from);
   if (change.transition !== ConfChangeTransition.Auto || change.changes.length > 1) {

@@ -22,7 +22,7 @@ export const LEAVE_JOINT: ConfChange = Object.freeze({
   context: NO_BYTES,
 });
 
-/** `v1` holds exactly one change without a transition; see `fitsFormat`. */
+/** Encodes a config change as entry data. `v1` holds exactly one change without a transition; see `fitsFormat`. */
 export function encodeConfChange(change: ConfChange, format: 'v1' | 'v2'): Uint8Array {
   if (!fitsFormat(change, format)) {
     throw new RaftError('malformed-conf-change', `${change.changes.length} changes do not fit the format ${format}`);

@@ -66,8 +66,8 @@ export class Message {
    */
   context = 0;
   /**
-   * Replication session, echoed in answers: it separates answers from before a loss of data from later ones; 0 if not
-   * given. Never printed.
+   * The id of the leader's replication session with a member, echoed in responses, so that the leader can drop those
+   * sent before the member lost data. 0 if unset. Omitted from traces.
    */
   session = 0;
   /**

@@ -270,8 +270,9 @@ export class RawNode {
   }
 
   /**
-   * True while a snapshot that was stepped waits for earlier entries to be applied, or is accepted and not installed
-   * yet. The host must keep its data. If this is false, the snapshot was refused and its data may be deleted.
+   * Whether a snapshot passed to `step` has yet to be installed: it is either accepted, or deferred until earlier
+   * entries are applied. While true, the host must keep the snapshot's data. If false right after `step`, the snapshot
+   * was refused and its data may be deleted.
    */
   get snapshotPending(): boolean {
     const { deferredSnapshot, log } = this.raft;

@@ -99,7 +99,7 @@ describe('asynchronous storage writes', () => {
     expect(node.commitIndex).toBe(11);
   });
 
-  it('others may commit what the leader has not written; it applies it once it has', () => {
+  it('an entry can commit before the leader has written it, but the leader applies it only afterwards', () => {
     const { log, node } = start();
     lead(node, log);
     const write = work(node.ready(), MessageType.StorageAppend);
@@ -187,7 +187,7 @@ describe('asynchronous storage writes', () => {
     expect(node.appliedIndex).toBe(50);
   });
 
-  it('a snapshot waits until what was handed out is applied, so that config changes meet their own configuration', () => {
+  it('a snapshot waits for entries being applied, so that a config change sees the configuration before it', () => {
     const { log, node } = start();
     const change = encodeConfChange(confChange([{ type: ConfChangeType.AddLearnerNode, nodeId: 4 }]), 'v2');
     const learner: Entry = { term: 2, index: 11, type: EntryType.ConfChangeV2, data: change };

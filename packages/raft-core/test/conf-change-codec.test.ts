@@ -26,7 +26,7 @@ describe('an encoded config change', () => {
     ['an unknown transition', bytesOf(JointExplicit + 1, AddLearnerNode, 1n)],
     ['an unknown type', bytesOf(JointExplicit, AddLearnerNode + 1, 1n)],
     ['an id that a number cannot hold', bytesOf(JointExplicit, AddLearnerNode, LARGEST_ID + 1n)],
-  ])('are refused with %s', (_what, bytes) => {
+  ])('is refused with %s', (_what, bytes) => {
     expect(parseConfChange(bytes)).toBeNull();
   });
 });

@@ -78,7 +78,7 @@ describe('a campaign', () => {
     expect(sentBy(member, Vote)).toMatchObject([{ to: 1, term: 3 }]);
   });
 
-  it('without a failover, goes on after a pre-vote for a lower id', () => {
+  it('continues after granting a pre-vote to a lower id, outside a crash failover', () => {
     const member = voter(3, { preVote: true });
     member.node.campaign();
     tell(member, PreVote, { from: 2, term: 2, ...upToDate });

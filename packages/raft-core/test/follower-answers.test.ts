@@ -95,7 +95,7 @@ describe('a follower that is still applying entries', () => {
 });
 
 describe('a follower', () => {
-  it('answers an append from before its commit index with that index', () => {
+  it('answers an append below its commit index with the commit index', () => {
     const member = follower();
     member.node.step(fromLeader(MessageType.App, { index: 5, logTerm: 1 }));
     expect(member.handleReady()).toMatchObject([{ type: MessageType.AppResp, index: 10, reject: false }]);

@@ -27,7 +27,7 @@ describe('a forwarded proposal', () => {
   it.each([
     [true, 2],
     [false, 0],
-  ])('with proposalTerms %s is stamped %i, and appended in order', (proposalTerms, logTerm) => {
+  ])('with proposalTerms %s carries logTerm %i, and is appended in order', (proposalTerms, logTerm) => {
     const network = led({ proposalTerms });
     network.propose(2, 'a', 'b');
     expect(network.sent.filter(between(Prop, 2, 1))).toMatchObject([{ logTerm }]);
@@ -60,7 +60,7 @@ describe('a leader', () => {
     expect([node.readIndex(1), node.readIndex(2)]).toEqual([{ ok: true }, { ok: false, reason: 'read-limit' }]);
   });
 
-  it('commits at once what the remaining voters have when one is removed, and tells them', () => {
+  it('advances and broadcasts the commit index as soon as a removal shrinks the quorum', () => {
     const network = led({}, [1, 2, 3, 4]);
     network.isolate(3, 4);
     network.propose(1, 'a');
@@ -153,7 +153,7 @@ describe('at its start, a member', () => {
     return new RawNode({ storage, random: () => drawn }, { id: 1, ...options });
   };
 
-  it('sorts the stored voters, and relies on no leader yet', () => {
+  it('sorts the stored voters, and reports passesOnInTerm as false', () => {
     const node = start({ proposalTerms: true });
     expect(node.status().confState.voters).toEqual([1, 2, 10]);
     expect(node.passesOnInTerm).toBe(false);

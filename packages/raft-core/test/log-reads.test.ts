@@ -41,19 +41,19 @@ describe('reading a log that is partly durable', () => {
     expect(indexes(halfDurable().log.slice(lo, hi, maxBytes))).toEqual(expected);
   });
 
-  it('does not skip a durable entry that is too large for a later one that fits', () => {
+  it('stops at a durable entry that exceeds the byte limit, even if a later one would fit', () => {
     const { disk, log } = halfDurable();
     disk.append([{ ...entry(12), data: new Uint8Array(100) }]);
     expect(indexes(log.slice(11, 16, 3 * SIZE))).toEqual([11]);
   });
 
-  it('waits for durable entries that are not in memory', () => {
+  it('returns "pending" for durable entries that were evicted from memory', () => {
     const { disk, log } = halfDurable();
     disk.evict(12);
     expect(log.slice(11, 16, NO_LIMIT)).toBe('pending');
   });
 
-  it('a repeated read sees its own end, and entries that were replaced', () => {
+  it('a repeated read is not stale after its upper bound changes or entries are replaced', () => {
     const { log } = halfDurable();
     expect(indexes(log.slice(13, 16, NO_LIMIT))).toEqual([13, 14, 15]);
     expect(indexes(log.slice(13, 15, NO_LIMIT))).toEqual([13, 14]);
@@ -115,7 +115,7 @@ describe('a log that is committed up to 12 throws', () => {
   });
 });
 
-describe('the limit of what is being applied', () => {
+describe('the byte limit on entries being applied', () => {
   function handOut(log: RaftLog, commit: number): number[] | string {
     log.commitTo(commit);
     const entries = log.nextCommitted(true);
@@ -147,13 +147,13 @@ describe('the unstable tail', () => {
     expect(tail.slice(tail.offset, tail.end)).toEqual([entry(2999), entry(3000)]);
   });
 
-  it('ignores the end of a write whose entries it no longer has', () => {
+  it('ignores a write completion for entries that it does not hold', () => {
     const { log } = halfDurable();
     log.unstable.stableTo(16, 2);
     expect(indexes(log.nextUnstable())).toEqual([13, 14, 15]);
   });
 
-  it('keeps a snapshot until that very one is written', () => {
+  it('keeps a snapshot until the write of that same snapshot completes', () => {
     const tail = new UnstableTail(1);
     tail.restore(snapshot(30));
     tail.stableSnapshotTo(20);

@@ -33,7 +33,7 @@ function underLog(network: Network, member: Member, { snapshot }: Message): bool
 }
 
 describe('a member that lost its state and not its log', () => {
-  it('acknowledges, and so commits, while it applies nothing', () => {
+  it('acknowledges entries and counts toward commits, but applies nothing', () => {
     const { network, member } = withoutState();
     network.lose = ({ from, to, type }) => from === 2 || to === 2 || type === MessageType.Snap;
     network.propose(1, 'f');

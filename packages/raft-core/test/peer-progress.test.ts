@@ -88,7 +88,7 @@ describe('a leader', () => {
     [2, 13],
     [1, 10],
     [0, 13],
-  ])('follows the hint 13 of term %i with a probe behind %i', (logTerm, index) => {
+  ])('answers a rejection with hint 13 and logTerm %i by probing after index %i', (logTerm, index) => {
     const { leader } = lagging();
     leader.node.reportRecovering(3);
     leader.handleReady();
@@ -141,7 +141,7 @@ describe('the progress of a member that is probed at 20 with match 10', () => {
     [19, 15, true, 16],
     [19, 3, true, 11],
     [18, 15, false, 20],
-  ])('takes a refusal at %i with the hint %i: %s, next is %i', (rejected, hint, taken, next) => {
+  ])('on a rejection at %i with hint %i, maybeDecrement returns %s and next is %i', (rejected, hint, taken, next) => {
     const progress = probed();
     expect([progress.maybeDecrement(rejected, hint), progress.next]).toEqual([taken, next]);
   });
@@ -151,7 +151,7 @@ describe('the progress of a member that is probed at 20 with match 10', () => {
     expect([progress.maybeUpdate(9), progress.maybeUpdate(10), progress.match]).toEqual([false, false, 10]);
   });
 
-  it('is told a commit index only if it has been sent entries beyond the last one', () => {
+  it('allows a commit index update only if entries beyond the last sent commit index were sent', () => {
     const progress = probed();
     progress.sentHeartbeat(18);
     expect([progress.canBumpCommit(18), progress.canBumpCommit(25)]).toEqual([false, true]);

@@ -34,7 +34,7 @@ describe('a recovering member reports', () => {
     expect(ticksOf(recovering(), Recovering, 14)).toEqual([10, 12, 14]);
   });
 
-  it('no more once it is confirmed, as long as the leader is heard', () => {
+  it('nothing once a quorum has confirmed a commit index, as long as heartbeats arrive', () => {
     const member = confirmedAt(12);
     for (let i = 0; i < 3; i++) {
       tell(member, Heartbeat, leader);
@@ -125,7 +125,7 @@ describe('a snapshot for a lost state', () => {
     expect(ticksOf(member, SnapshotRequest, 7)).toEqual([1, 3, 5, 7]);
   });
 
-  it('is sent as soon as there is one, even if it ends just before the log', () => {
+  it('is sent as soon as it is available, even if it ends just before the log begins', () => {
     const member = Network.of([1, 2, 3], options).campaign(1);
     const ask = (): number => {
       tell(member, SnapshotRequest, { from: 2, index: 11 });

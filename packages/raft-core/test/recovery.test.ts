@@ -83,7 +83,7 @@ describe('a member that recovers', () => {
     expect(answers.map(({ reject }) => reject)).toEqual([true, true]);
   });
 
-  it('does not end before a quorum without it has confirmed what is committed', () => {
+  it('stays in recovery until a quorum of other voters has confirmed the commit index', () => {
     const network = settled();
     network.get(3).damage(12);
     network.isolate(2);
@@ -97,7 +97,7 @@ describe('a member that recovers', () => {
     expect(node.recovery).toMatchObject({ confirmed: 16, refetched: true });
   });
 
-  it('does not end below the highest index that it acknowledged if the term is still the same', () => {
+  it('stays in recovery until it reaches its highest acknowledged index, if the term is unchanged', () => {
     const network = settled();
     network.get(3).damage(12);
     const lost = { highWaterIndex: 18, highWaterTerm: network.get(1).node.term, voteProven: true };
@@ -200,7 +200,7 @@ describe('a member that recovers', () => {
     expect(commitIndex).toBeLessThan(network.get(1).node.lastIndex);
   });
 
-  it('begins yet another session when it starts again in the middle, and asks again', () => {
+  it('gets a new session and a new commit index confirmation if it restarts during the recovery', () => {
     const network = settled();
     network.get(3).damage(12);
     network.tick(2);
@@ -226,7 +226,7 @@ describe('a member that recovers', () => {
     expect(network.get(1).node.leadTransferee).toBe(2);
   });
 
-  it('makes no leader step down by its reports, and strangers are ignored', () => {
+  it('does not depose the leader with its reports; reports from non-members are refused', () => {
     const network = settled();
     network.get(3).damage(12);
     network.tick(3);
@@ -301,7 +301,7 @@ describe('a majority that recovers', () => {
     expect(network.get(1).leads).toBe(false);
   });
 
-  it('is distinguished from a minority without a leader for a while', () => {
+  it('is not confused with a partitioned recovering minority, which is not reported as stuck', () => {
     const network = settled([1, 2, 3, 4, 5]);
     for (const id of [4, 5]) network.get(id).damage(12);
     network.isolate(4, 5);

@@ -59,7 +59,7 @@ describe('replication', () => {
     expect(network.get(5).applied).toEqual(['old']);
   });
 
-  it('a member that refuses what it acknowledged is asked again at the pace of heartbeats', () => {
+  it('an append is retried once per heartbeat if a member rejects an index that it had acknowledged', () => {
     const network = Network.of([1, 2, 3], { replicationSessions: true });
     network.campaign(1);
     network.propose(1, 'a');

@@ -56,7 +56,7 @@ describe('quorums', () => {
 });
 
 describe('the window of appends', () => {
-  it('counts as a plain list does', () => {
+  it('matches an array model in message count, bytes and fullness under random operations', () => {
     const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(30)), { maxLength: 200 });
     fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 300 }), (ops, messages, limit) => {
@@ -97,7 +97,7 @@ describe('the unstable tail', () => {
     data: new Uint8Array(0),
   });
 
-  it('holds what a plain list holds, through appends, truncations and writes', () => {
+  it('matches an array model under random appends, truncations and writes', () => {
     const op = fc.oneof(
       fc.record({ kind: fc.constant('append'), back: fc.nat(3), count: fc.integer({ min: 1, max: 400 }) }),
       fc.record({ kind: fc.constant('stable'), back: fc.nat(500), count: fc.constant(0) }),
@@ -149,7 +149,7 @@ describe('the unstable tail', () => {
 });
 
 describe('configurations', () => {
-  it('no change makes an illegal one, and each is legal to change again', () => {
+  it('stay valid under any sequence of accepted changes', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(2), changes, fc.boolean()), { maxLength: 12 }), (steps) => {
         let confState = { ...EMPTY_CONF_STATE };
