@@ -47,7 +47,7 @@ test('a write reaches the database beneath a sublevel with sync, before it is ac
   expect(synced).toEqual([4, 1, 1]);
 });
 
-test('a sublevel has one log at a time, also through another object', async () => {
+test('a sublevel is locked while its log is open, even against another handle to the same sublevel', async () => {
   const db = await database();
   await expect(WalLevel.open({ db: db.sublevel('raft') })).rejects.toMatchObject({ code: 'identity-required' });
   const log = await WalLevel.open({ db: db.sublevel('raft') }, NEW);

@@ -126,7 +126,7 @@ test('a LevelDB with the only copy of the identity is not set aside, and its err
   expect(await readdir(directory)).not.toContain('log.damaged');
 });
 
-test('the loss of a whole LevelDB is reported without a fault of its files', async () => {
+test('a deleted LevelDB is reported as damage, without naming a faulty file', async () => {
   const directory = await smallLog('level');
   await rm(join(directory, 'log'), { recursive: true });
   const detail = expect.stringMatching(/index 5 was acknowledged$/);

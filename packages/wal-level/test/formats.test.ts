@@ -65,14 +65,14 @@ describe.each(ENGINES)('a raised format, with %s,', (engine) => {
     return directory;
   }
 
-  test('makes the first read of earlier releases fail, and stays', async () => {
+  test('makes the first read of earlier releases fail, and persists across restarts', async () => {
     const directory = await raised();
     expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
     await expect(readFile(join(directory, 'identity'))).rejects.toMatchObject({ code: 'EISDIR' });
     expect(await openLog(directory)).toMatchObject({ format: 3, restoredIdentity: null, identity: MEMBER });
   });
 
-  test('stays if the file in the folder is lost', async () => {
+  test('persists if the file in the identity folder is lost', async () => {
     const directory = await raised();
     await rm(join(directory, 'identity'), { recursive: true });
     await mkdir(join(directory, 'identity'));

@@ -37,7 +37,7 @@ async function openFile() {
   return { scheduler, path, file };
 }
 
-test('a write is in its slot when it is done, and one sync follows within the lag for all of them', async () => {
+test('completed writes are in their slots, and share one background sync within the lag', async () => {
   const { scheduler, path, file } = await openFile();
   for (const slot of [0, 1] as const) await completed((done) => file.write(slot, bytes, false, done));
   for (const slot of [0, 1] as const) {

@@ -51,7 +51,7 @@ function inspect(state: LogState | null, highWater: HighWater, ...records: [Uint
   return inspector.finish();
 }
 
-test('a first vote in the acknowledged term, given in a later batch, is no contradiction', () => {
+test('a vote first cast after the acknowledged batch, in the same term, is not damage', () => {
   const verdict = inspect(STATE, { ...ACKNOWLEDGED, counter: 8, vote: 0 }, [entryKey(1), RECORD]);
   expect(verdict).toEqual({ kind: 'clean', state: STATE });
 });
@@ -78,7 +78,7 @@ test('a broken batch is not dropped if the acknowledged chain hash is at another
   expect(inspect(STATE, { ...before, lastIndex: 1 }).kind).toBe('damaged');
 });
 
-test('entries without a state record are no new log, also if a foreign key follows them', () => {
+test('entries without a state record are damage, not a new log, even if an unrelated key follows them', () => {
   const foreign = Uint8Array.of(...entryKey(1), 0);
   const verdict = inspect(null, { ...ACKNOWLEDGED, counter: 0 }, [entryKey(1), RECORD], [foreign, RECORD]);
   expect(verdict).toMatchObject({ damage: { what: 'missing', where: 'state', detail: 'there are entries up to 1' } });

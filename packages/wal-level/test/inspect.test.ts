@@ -120,7 +120,7 @@ describe('a log is damaged', () => {
     }
   });
 
-  test('when an old version of a record is back', () => {
+  test('when an old version of a record reappears', () => {
     const old = new Uint8Array(ENTRY_HEADER_BYTES + 20);
     writeEntry(old, 0, entryAt(6, 2), new RollingChain(point(5).chain));
     expect(damage(inspect({ change: change(6, old) }))).toMatchObject({
@@ -131,13 +131,13 @@ describe('a log is damaged', () => {
     expect(damage(inspect({ change: change(LAST, old) }))).toMatchObject({ what: 'unreadable', index: LAST });
   });
 
-  test('when an old version of the last record is back, which only the state record shows', () => {
+  test('when an old version of the last record reappears, which only the state record reveals', () => {
     const old = new Uint8Array(ENTRY_HEADER_BYTES + 20);
     writeEntry(old, 0, entryAt(LAST, 2), new RollingChain(point(LAST - 1).chain));
     expect(damage(inspect({ change: change(LAST, old) }))).toMatchObject({ what: 'broken-chain', index: LAST });
   });
 
-  test('when a truncated record is back', () => {
+  test('when a truncated record reappears', () => {
     const state = { ...STATE, last: point(6), hardState: { ...STATE.hardState, commit: 6 } };
     expect(damage(inspect({ state, highWater: { ...HIGH_WATER, counter: 19 } }))).toMatchObject({
       what: 'resurrected',
@@ -150,7 +150,7 @@ describe('a log is damaged', () => {
     expect(damage(verdict)).toMatchObject({ what: 'lost-tail', index: 9 });
   });
 
-  test('when it is at the acknowledged batch with another end, term or vote', () => {
+  test('when its last entry, term or vote differs from the high-water record of the same batch', () => {
     for (const other of [
       { lastIndex: 7, chain: point(7).chain },
       { chain: { hi: 1, lo: 1 } },
@@ -210,7 +210,7 @@ describe('a broken last batch', () => {
     expect(inspect({ ...broken, highWater: paranoid, systemBootId: 'cd'.repeat(16) }).kind).toBe('torn-tail-dropped');
   });
 
-  test('is damage when it was acknowledged, or is not the only one since', () => {
+  test('is damage when it was acknowledged, or the high-water record is more than one batch behind', () => {
     expect(inspect({ change: change(LAST, null) }).kind).toBe('damaged');
     expect(inspect({ ...broken, highWater: { ...ONE_BEHIND, counter: 18 } }).kind).toBe('damaged');
   });

@@ -32,7 +32,7 @@ it('a directory that cannot be listed is not taken for an empty one', async () =
 });
 
 describe.each(['segments', 'level'] as const)('with the engine %s,', (engine) => {
-  it('the remains of a refused open are no log, and leave the choice of the engine open', async () => {
+  it('files left by a refused open do not count as a log, and do not determine the engine', async () => {
     const directory = await newDirectory();
     await expect(openAndClose(directory, { engine })).rejects.toMatchObject({ code: 'identity-required' });
     expect(await logExists({ directory })).toBe(false);

@@ -108,7 +108,7 @@ describe('close', () => {
     expect(outcomes).toMatchObject([FAILED, FAILED]);
   });
 
-  test.each<Call>(['close high-water', 'close store'])('closes both, and ends with the error of "%s"', (call) => {
+  test.each<Call>(['close high-water', 'close store'])('closes everything, and reports a failed "%s"', (call) => {
     const { log, queue, devices, calls, outcomes, note } = watchedLog();
     devices.faults.set(call, BROKEN);
     log.close(note);

@@ -10,7 +10,7 @@ import { loadOptionsOf, WatchedDevices } from './watched-log.js';
 
 const BROKEN = new StoreError('io', 'Input/output error');
 
-test('a start knows the term of each entry, also if the last ones begin new terms', () => {
+test('reopening restores the term of every entry, even if each entry has a different term', () => {
   const disk = new MemoryDisk();
   const process = new MemoryProcess(disk).open();
   const entries = [entryAt(1, 1), entryAt(2, 4), entryAt(3, 7)];

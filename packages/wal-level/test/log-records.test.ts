@@ -22,7 +22,7 @@ function opened(options: Parameters<MemoryProcess['open']>[0] = {}) {
 }
 
 describe('memory', () => {
-  test('a fetch across a truncation that is on its way to disk is no damage', () => {
+  test('a fetch that overlaps an in-flight truncation reports no damage', () => {
     const { disk, process, log } = opened({ tailBytes: 64 * 1024 });
     for (let first = 1; first < 2000; first += 100)
       process.append(writeOf({ entries: entriesFrom(first, 100, 1, 100) }));
@@ -55,7 +55,7 @@ describe('memory', () => {
   });
 });
 
-test('an intact record of another history is found by the fetch', () => {
+test('a fetch detects a record with a valid checksum that breaks the hash chain', () => {
   const { disk, process, log } = opened({ tailBytes: 64 * 1024 });
   for (let first = 1; first < 2000; first += 100) process.append(writeOf({ entries: entriesFrom(first, 100, 1, 100) }));
   const foreign = new Uint8Array(ENTRY_HEADER_BYTES + 100);

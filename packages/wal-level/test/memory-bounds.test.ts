@@ -32,7 +32,7 @@ describe('the term table', () => {
     { from: 4, ranges: 2 },
     { from: 3, ranges: 1 },
     { from: 1, ranges: 0 },
-  ])('truncated from $from keeps $ranges terms, and has the new ones for what follows', ({ from, ranges }) => {
+  ])('truncated from $from keeps $ranges terms, and records the terms of later appends', ({ from, ranges }) => {
     const table = filled();
     table.truncateFrom(from);
     expect(table.ranges).toBe(ranges);
@@ -113,7 +113,7 @@ describe('the read cache', () => {
     ['a truncation just after its last entry', (cache) => cache.truncateFrom(30), [10, 20]],
     ['a truncation of its last entry', (cache) => cache.truncateFrom(29), [10]],
     ['it is cleared', (cache) => cache.clear(), []],
-  ])('has and counts the right runs after %s', (_what, change, runs) => {
+  ])('has the expected runs and byte count after %s', (_what, change, runs) => {
     const cache = filled();
     change(cache);
     expect([10, 20].filter((first) => cache.has(first))).toEqual(runs);

@@ -39,7 +39,7 @@ describe('the tail', () => {
     expect(tail.firstIndex).toBe(100);
   });
 
-  test('cuts by size, with at least one entry', () => {
+  test('limits a slice by bytes, but returns at least one entry', () => {
     const tail = new Tail(1 << 20);
     for (const entry of entriesFrom(1, 10, 1, 1000)) tail.append(entry);
     expect(tail.slice(1, 11, 0).length).toBe(1);
@@ -100,7 +100,7 @@ describe('the read cache', () => {
     expect([cache.has(10), cache.has(50), cache.has(100)]).toEqual([false, false, true]);
   });
 
-  test('drops runs that reach a truncation and runs that a compaction passed', () => {
+  test('drops runs that are partly truncated or fully compacted', () => {
     const cache = new ReadCache(1 << 20);
     for (const first of [10, 20, 30]) cache.add(entriesFrom(first, 10));
     cache.truncateFrom(35);
@@ -111,7 +111,7 @@ describe('the read cache', () => {
   });
 });
 
-test('a queue gives batches up to its size, in order, and a larger write alone', () => {
+test('the write queue yields batches in order within its byte limit, and an oversized write alone', () => {
   const queue = new WriteQueue(100);
   const push = (bytes: number, needsSync = true) =>
     queue.push({ work: { kind: 'flush' }, needsSync, bytes, queuedAtMs: bytes, done: () => {} });

@@ -213,7 +213,7 @@ describe('a LevelDB that does not open', () => {
     expect(await inspectLog(directory)).toMatchObject({ verdict: 'damaged', identity: null, identityFault });
   });
 
-  test('is no damage if it is only the lock of segments', async () => {
+  test('is not damage if the log is in segments and the LevelDB only serves as its lock', async () => {
     const directory = await smallLog('segments');
     await breakLevel(directory);
     expect(await inspectLog(directory)).toMatchObject({ verdict: 'clean', lastIndex: 5 });

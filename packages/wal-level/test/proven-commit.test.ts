@@ -19,6 +19,6 @@ test('entries that a lost write may have overwritten do not count as committed',
   expect(commitWith(36, 3)).toBe(10);
 });
 
-test('entries up to one of the last term stay committed', () => {
+test('entries stay committed up to an intact entry of the latest term', () => {
   expect([commitWith(36, 4), commitWith(48, 4)]).toEqual([36, 45]);
 });

@@ -117,7 +117,7 @@ test.each([
 test.each([
   [null, 'the record is gone'],
   ['a file is cut short', 'the record is gone (a file is cut short)'],
-])('a damage names the fault of a file if there is one: %s', (fault, detail) => {
+])('withLogFault appends the file fault, if any, to the damage detail: %s', (fault, detail) => {
   const damage: Damage = { what: 'missing', where: 'entry', index: 17, detail: 'the record is gone' };
   expect(withLogFault(damage, fault)).toEqual({ ...damage, detail });
 });

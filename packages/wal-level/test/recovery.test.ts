@@ -21,7 +21,7 @@ const recover = (directory: string): Promise<WalLevel> => openLog(directory, { r
 const endRecovery = (log: WalLevel): Promise<void> => completed((done) => log.endRecovery(done));
 
 describe.each(ENGINES)('a damaged log on %s, opened to recover', (engine) => {
-  test('keeps what passes every check, its term and vote, and has the index up to which it had acknowledged', async () => {
+  test('keeps its intact entries, term and vote, and reports the highest acknowledged index', async () => {
     const directory = await temporaryDirectory();
     const log = await openLog(directory, { engine });
     await append(log, writeOf({ hardState: hardStateOf(3, 5, 0) }));
@@ -40,7 +40,7 @@ describe.each(ENGINES)('a damaged log on %s, opened to recover', (engine) => {
     );
   });
 
-  test('without its high-water files never votes again, also when the log is lost later', async () => {
+  test('has an unproven vote if its high-water files are lost, and still does in a second recovery', async () => {
     const directory = await closedLog(engine);
     for (const name of ['high-water.0', 'high-water.1']) await rm(join(directory, name));
     const log = await recover(directory);

@@ -85,7 +85,7 @@ describe('a write', () => {
     expect([process.log.term(11), readWhole(process)]).toEqual([2, entriesFrom(11, 2, 2)]);
   });
 
-  test('of an install is refused if the next start could not read its hash', () => {
+  test('of an install is refused if its hash is too long to be read back', () => {
     const { log } = filled();
     expect(() => log.beginInstall({ ...snapshotAt(500, 1), hash: 'a'.repeat(1025) }, ignore)).toThrow('too long');
     expect(log.pendingInstall).toBeNull();
@@ -106,7 +106,7 @@ describe('a write', () => {
   test.each([
     ['missing entry at index 5: the record is gone', null],
     ['unreadable entry at index 5: the record has a wrong checksum', new Uint8Array(40)],
-  ])('fails the log if it has to follow a %s', (text, record) => {
+  ])('fails the log if reading the preceding entry reports: %s', (text, record) => {
     const process = filled();
     spoil(process, record);
     expect(process.append(appendOf(6, 1, 2))).toMatchObject({
@@ -244,7 +244,7 @@ describe('a compaction', () => {
     return { process, steps };
   }
 
-  test('adds to a deletion that is under way, which takes one step at a time', () => {
+  test('extends a running deletion instead of starting a concurrent one', () => {
     const { process, steps } = reclaiming();
     compact(process, 50);
     expect([steps.length, process.log.statistics().unreclaimedEntries]).toEqual([1, 50]);
@@ -258,7 +258,7 @@ describe('a compaction', () => {
     expect(process.log.failure?.code).toBe('failed');
   });
 
-  test.each([null, BROKEN])('deletes no more after close, and the last step may end with %s', (outcome) => {
+  test.each([null, BROKEN])('stops deleting at close, and ignores the in-flight result (%s)', (outcome) => {
     const { process, steps } = reclaiming();
     process.log.close(ignore);
     steps[0]?.(outcome);

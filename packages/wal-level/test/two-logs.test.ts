@@ -88,7 +88,7 @@ describe('segments that take precedence over a recovering log in LevelDB', () =>
     expect(outline(await openLog(directory))).toEqual(['segments', 'clean', 5, hardStateOf(3, 5, 3)]);
   });
 
-  test('are whole after a start that ended before it had emptied the LevelDB', async () => {
+  test('are intact after an open that was interrupted before it had emptied the LevelDB', async () => {
     const directory = await inSegments();
     await runFirstRelease(directory, hardStateOf(4, 6, 0));
     const before = await imageOf(directory);
@@ -147,14 +147,14 @@ describe('a recovering log in LevelDB', () => {
   test.each([
     ['an acknowledged batch', 10],
     ['every record', Number.MAX_SAFE_INTEGER],
-  ])('is the log if the segments have lost %s, and they are not deleted yet', async (_lost, bytes) => {
+  ])('takes precedence if the segments have lost %s, but the segments are kept', async (_lost, bytes) => {
     const directory = await besideCutSegments(bytes);
     const log = await openLog(directory);
     expect([log.engine, log.lastIndex(), log.recovering?.highWaterIndex]).toEqual(['level', 0, 5]);
     expect(await readdir(directory)).toContain('segments');
   });
 
-  test('loses the segments beside it if LevelDB is asked for', async () => {
+  test('has the leftover segments deleted when it is opened with convert to LevelDB', async () => {
     const directory = await besideCutSegments(10);
     await openLog(directory, { engine: 'level', convert: true });
     expect(await readdir(directory)).not.toContain('segments');

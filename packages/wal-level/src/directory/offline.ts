@@ -81,7 +81,10 @@ export interface LoggedEntry {
 export interface InspectLogOptions {
   /** Called with every entry that passes its checks, in order. */
   readonly onEntry?: (entry: LoggedEntry) => void;
-  /** As for `WalLevel.open`: the report is about the log that is left once damage up to this entry is compacted. */
+  /**
+   * The last applied entry, as in `WalLevelOptions.applied`. Damaged entries up to it are treated as compacted, and the
+   * report describes the remaining log.
+   */
   readonly applied?: AppliedEntry | undefined;
 }
 

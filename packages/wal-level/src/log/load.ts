@@ -57,7 +57,7 @@ export interface LoadedLog {
   /** Why the log is recovering, as a text. */
   readonly recoveryReason: string;
   readonly identity: DirectoryIdentity;
-  /** The lost copy of the identity; the owner writes the file in any case. */
+  /** Which copy of the identity was lost; null if neither. The caller writes the identity file in any case. */
   readonly restoredIdentity: 'file' | 'record' | null;
   readonly snapshot: SnapshotMeta | null;
   readonly pendingInstall: InstallIntent | null;
@@ -71,7 +71,7 @@ export interface LoadedLog {
 
 type Loaded = (error: WalError | null, log: LoadedLog | null) => void;
 
-/** `done` gets WalErrors: `damaged`, an identity refusal, `io`, `full`. */
+/** Reads and verifies a log. On failure, `done` gets a WalError: `damaged`, `identity-*`, `io` or `full`. */
 export function loadLog(deps: LoadDeps, options: LoadOptions, done: Loaded): void {
   new LogLoader(deps, options, done).start();
 }

@@ -130,8 +130,8 @@ export class StoreLog implements RaftLog {
   }
 
   /**
-   * An announced install that was neither completed by a snapshot nor abandoned; set at the opening if a crash
-   * interrupted it.
+   * The snapshot install that `beginInstall` recorded, until it is completed or abandoned; otherwise null. If it is set
+   * right after the log is opened, a crash interrupted the install.
    */
   get pendingInstall(): InstallIntent | null {
     return this.#pendingInstall;

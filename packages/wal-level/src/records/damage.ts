@@ -20,7 +20,7 @@ export type DamagePlace = 'entry' | 'state' | 'snapshot' | 'install' | 'high-wat
 export interface Damage {
   readonly what: DamageKind;
   readonly where: DamagePlace;
-  /** The first uncertain index; null if the damage has none. */
+  /** The first log index whose entry cannot be trusted; null if the damage is not tied to an index. */
   readonly index: number | null;
   /** A human-readable description. */
   readonly detail: string;
