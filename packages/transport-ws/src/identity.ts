@@ -14,7 +14,10 @@ export interface Identity {
   readonly life?: LifeClaim;
 }
 
-/** The state of a member's log when its process opened it, before it took new entries. */
+/**
+ * What a member reports in its handshake about its current process: a random id, and the state of its log at startup,
+ * before any new entries were appended.
+ */
 export interface LifeClaim {
   /** Random, new for each process; 0 if it is unknown. */
   readonly lifeId: number;

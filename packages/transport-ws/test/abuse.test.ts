@@ -85,7 +85,7 @@ test('every single damaged byte of a hello is refused or harmless', async () => 
   expect(one.recorder.count({ what: 'connected' })).toBe(0);
 });
 
-test('a handshake of many bytes is cut before it is complete', async () => {
+test('an oversized handshake message closes the connection', async () => {
   const one = await member(1);
   const raw = await new RawPeer(one).opened();
   raw.send(new Uint8Array(20 * 1024 * 1024));

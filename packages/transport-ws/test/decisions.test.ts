@@ -26,7 +26,7 @@ test('the lower id dials at once and refuses the other while its hello is unansw
   expect(answerToHello(2, 1, 'hello-sent')).toBe('accept');
 });
 
-test('only a stream that the peer closed after a while is redialled at once', () => {
+test('a stream is redialled without backoff only if the peer closed it and it was not short-lived', () => {
   expect(paceOnLoss('closed-by-peer', 100, 50)).toBe('now');
   expect(paceOnLoss('closed-by-peer', 10, 50)).toBe('backoff');
   for (const cause of ['ping-timeout', 'back-pressure', 'protocol-error', 'closed-by-us'] as const) {
@@ -34,7 +34,7 @@ test('only a stream that the peer closed after a while is redialled at once', ()
   }
 });
 
-test('a removal ends dialling, a collision is retried soon, everything else slowly', () => {
+test('a dial refused as removed is never retried, as duplicate with backoff, and otherwise slowly', () => {
   expect(paceOnRefusal('removed')).toBe('never');
   expect(paceOnRefusal('duplicate')).toBe('backoff');
   for (const reason of [

@@ -23,7 +23,7 @@ function refusedSocket(): Duplex {
   return socket;
 }
 
-test('a peer that is down gets one dial in each slow retry, and both lanes connect when it is back', async () => {
+test('a peer that stays down is dialled once per refusedRetryMs, and both lanes connect on its return', async () => {
   let isDown = true;
   let dials = 0;
   const two = await member(2);

@@ -41,7 +41,7 @@ test('a second process on a copy of the directory is refused while the first one
   await one.recorder.until(() => one.recorder.frames.length === 1);
 });
 
-test('a process that restarted is accepted once its old connection, whose end did not arrive, does not answer', async () => {
+test('a restarted process is accepted once its old, half-open connection fails to answer a ping', async () => {
   const one = await run(1, 11);
   one.transport.setPeers([{ id: 2, urls: [] }]);
   const old = await hello(one, 21);

@@ -88,7 +88,7 @@ test('an HTTP answer is logged with its status, and its connection is closed', a
   ]);
 });
 
-test('a process that keeps answering with an HTTP status is dialled at the slow pace', async ({ onTestFinished }) => {
+test('repeated HTTP errors from a peer slow its redials to refusedRetryMs', async ({ onTestFinished }) => {
   let [answers, resets] = [0, 0];
   const answering = createServer((_request, response) => response.writeHead(503).end(String(++answers)));
   const resetting = createServer(({ socket }) => {

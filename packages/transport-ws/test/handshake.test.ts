@@ -167,7 +167,7 @@ test('a member that was refused as removed does not dial again', async () => {
   expect(hellos).toBe(32);
 });
 
-test('dialling a member of another cluster is refused there and surfaced here', async () => {
+test('a dial to a member of another cluster is refused, and the dialling side reports wrong-cluster', async () => {
   const one = await member(1);
   const two = await member(2, { clusterId: 99 });
   introduce(one, two);
@@ -254,7 +254,7 @@ test('two members that dial at the same moment end with one stream for each lane
   }
 });
 
-test('while its own hello is unanswered, the lower id refuses the other’s, and its own stream opens', async () => {
+test('in simultaneous dials, the lower id refuses the incoming connection and keeps its outgoing one', async () => {
   const two = await rawServer();
   const one = await member(1);
   one.transport.setPeers([{ id: 2, urls: [two.url] }]);
@@ -271,7 +271,7 @@ test('while its own hello is unanswered, the lower id refuses the other’s, and
   expect(one.recorder.count({ what: 'refused' })).toBe(0);
 });
 
-test('the higher id accepts while its own hello is unanswered, and gives its own up', async () => {
+test('in simultaneous dials, the higher id accepts the incoming connection and closes its outgoing one', async () => {
   const one = await rawServer();
   const two = await member(2, { options: { dialStaggerMs: 0 } });
   two.transport.setPeers([{ id: 1, urls: [one.url] }]);
@@ -306,7 +306,7 @@ test('a newer stream of the same peer takes the place of the old one', async () 
   expect(one.recorder.seen.map((seen) => seen.what)).toEqual(['connected', 'disconnected', 'connected']);
 });
 
-test('the text of founding() is sent also without configIndex()', async () => {
+test('the hello carries the bootstrap description from founding() even without configIndex()', async () => {
   const [one] = await pair({}, { deps: { founding: () => 'abc' } });
   expect(one.transport.peerDetails(2)?.control.hello).toMatchObject({ founding: 'abc', configIndex: 0 });
 });

@@ -191,7 +191,7 @@ test.each([1, 3])('a snapshot with a wrong hash is corrupt, and refused, in prot
   expect([...(await raw.message(2)).subarray(0, 2)]).toEqual([0x24, 2]);
 });
 
-test('a snapshot with a wrong length is corrupt, and one with both right is complete', async () => {
+test('a snapshot with a wrong length is corrupt, and one with the right length and hash completes', async () => {
   const digest = createHash('sha256').update('h').update(chunk(100).subarray(1)).digest();
   for (const [length, expected] of [
     [101, 'snapshot-corrupt'],
@@ -220,7 +220,7 @@ test('a chunk before the header is a protocol error, and no snapshot begins', as
   expect(one.transport.snapshots()).toEqual([]);
 });
 
-test('a sender that vanishes fails the iteration', async () => {
+test('reading the chunks fails with "disconnected" if the sender drops the connection', async () => {
   const { raw, outcome } = await rawSnapshot();
   raw.send(encodeSnapshotHeader(bytes('h')));
   raw.send(chunk(10));
