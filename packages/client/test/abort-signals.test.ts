@@ -16,7 +16,7 @@ describe('onAbort', () => {
     expect(listeners(signal)).toBe(0);
   });
 
-  it('calls back callbacks that were added after a pause, and none that were removed', () => {
+  it('calls a callback that was added after all others were removed, and not the removed ones', () => {
     const abort = new AbortController();
     const heard: string[] = [];
     const leave = onAbort(abort.signal, () => heard.push('left'));

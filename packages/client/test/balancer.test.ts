@@ -8,7 +8,7 @@ function candidate(role: EndpointRole, state: 'open' | 'dialling' | 'closed', re
 const REQUEST = { preferLeader: true, avoid: -1, turn: 0, nowMs: 1000 };
 
 describe('pickEndpoint', () => {
-  it('chooses the leader if it is connected and preferred, whichever endpoint has the turn', () => {
+  it('chooses the leader if it is connected and preferred, regardless of the round-robin position', () => {
     const all = [candidate('voter', 'open'), candidate('leader', 'open'), candidate('voter', 'open')];
     for (const turn of [0, 1, 2, 7]) {
       expect(pickEndpoint(all, { ...REQUEST, turn })).toEqual({ action: 'send', index: 1 });
@@ -56,7 +56,7 @@ describe('pickEndpoint', () => {
     expect(pickEndpoint(all, REQUEST)).toEqual({ action: 'dial', index: 0 });
   });
 
-  it('only waits while the one endpoint is being dialled', () => {
+  it('waits without a deadline while the only endpoint is being dialled', () => {
     expect(pickEndpoint([candidate('unknown', 'dialling')], REQUEST)).toEqual({ action: 'wait', untilMs: undefined });
   });
 });

@@ -64,7 +64,7 @@ describe('another cluster at the same address', () => {
     expect(second.member(0).countOf('Put')).toBe(0);
   });
 
-  it('ends a watch that names the address', async () => {
+  it('ends a watch whose endpoint option is that address', async () => {
     await using own = await FakeCluster.start();
     const watcher = connect({ endpoints: own.endpoints }).watch('k', { endpoint: first.member(0).endpoint });
     await watcher.started;
@@ -86,7 +86,7 @@ describe('another cluster at the same address', () => {
 });
 
 describe('a lower revision with the same id', () => {
-  it.each([true, false])('ends watches; a leader from the start: %s', async (hasLeader) => {
+  it.each([true, false])('ends watches (the cluster has a leader at the reconnect: %s)', async (hasLeader) => {
     const client = connect();
     await client.put('k', '');
     const watcher = client.watch('k');

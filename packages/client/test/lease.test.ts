@@ -94,7 +94,7 @@ describe('a LeaseKeeper', () => {
     expect(cluster.members.reduce((sum, member) => sum + member.countOf('LeaseKeepAlive'), 0)).toBe(renewals);
   });
 
-  it.each(['ignored', 'too-late'] as const)('is not misled by a member on which renewals are %s', async (renewals) => {
+  it.each(['ignored', 'too-late'] as const)('fails over from a member on which renewals are %s', async (renewals) => {
     const { id } = await client.lease.grant(60);
     for (const endpoint of cluster.endpoints) await client.get('both are connected', { endpoint });
     cluster.member(1).renewals = renewals;

@@ -69,7 +69,7 @@ it('a view follows its client to a cluster that has another value at the same re
   expect(contentOf(view)).toBe('k=new');
 });
 
-it('a view tells why it is refused, recovers, and ends with its client', async () => {
+it('a view exposes the error of a refused watch, recovers, and disconnects when its client closes', async () => {
   cluster.member(1).refuseWatch = () => etcdErrors.permissionDenied.text;
   const view = await client.view('k', { consistency: 'serializable' });
   await eventually(() => view.error?.code === 'PERMISSION_DENIED', 'the refusal is shown');

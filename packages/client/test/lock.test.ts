@@ -53,14 +53,14 @@ describe('the lostSignal of a lock', () => {
     expect([lock.held(), lock.lostSignal.aborted]).toEqual([false, false]);
   });
 
-  it('is aborted when a lease of the caller ends', async () => {
+  it('is aborted when a caller-supplied lease is revoked', async () => {
     const { id } = await client.lease.grant(60);
     const { lostSignal } = await client.lock('l', { lease: id });
     await other.lease.revoke(id);
     expect(await aborted(lostSignal)).toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('is aborted when a keeper of the caller ends', async () => {
+  it('is aborted when the keeper of a caller-supplied lease is closed', async () => {
     const { id } = await client.lease.grant(60);
     const keeper = client.lease.keepAlive(id);
     const lock = await client.lock('l', { lease: id });
@@ -172,7 +172,7 @@ describe('locks in quick succession', () => {
     return lock.lease;
   };
 
-  it.each(['lock', 'tryLock'] as const)('take one request by %s', async (method) => {
+  it.each(['lock', 'tryLock'] as const)('are acquired by %s with a single Txn and no LeaseGrant', async (method) => {
     await cycle().then(cycle);
     const { calls } = cluster.member(0);
     calls.length = 0;
@@ -180,7 +180,7 @@ describe('locks in quick succession', () => {
     expect(calls.filter((name) => name !== 'LeaseKeepAlive')).toEqual(['Txn']);
   });
 
-  it('each have a lease that ends with them, and leave none behind', async () => {
+  it('each have a lease that is revoked on release, and leak no lease', async () => {
     const { leases } = cluster.store;
     await cycle();
     expect(leases.size).toBe(0);
@@ -205,7 +205,7 @@ describe('locks in quick succession', () => {
 });
 
 describe('a wait for a lock', () => {
-  it('scans no queue at a handover, also among the waiters of another client', async () => {
+  it('does not re-read the queue at each handover, even with waiters from another client', async () => {
     const holder = await client.lock('l');
     const served: number[] = [];
     const waits: Promise<void>[] = [];
@@ -278,7 +278,7 @@ describe('tryLock', () => {
     expect((await client.tryLock('l'))?.request.repeated).toBe(true);
   });
 
-  it('fails if an attempt with the lease of the caller may still arrive', async () => {
+  it('fails with an unknown outcome if an attempt with a caller-supplied lease may still be applied', async () => {
     await other.lock('l');
     const member = cluster.member(0);
     member.intercept = ({ name }) => {
@@ -387,7 +387,7 @@ describe('callers that share a lease', () => {
   });
 });
 
-it('a signal that times out gives CANCELLED before the queue is joined too', async () => {
+it('lock fails with CANCELLED if its signal times out while the lease is being granted', async () => {
   cluster.member(0).intercept = ({ name }) => name === 'LeaseGrant';
   await expect(client.lock('l', { signal: AbortSignal.timeout(1) })).rejects.toMatchObject({ code: 'CANCELLED' });
 });

@@ -32,7 +32,7 @@ it('an observer switches from a partitioned member only to one that has a leader
   expect(pictures.filter(({ lost }) => lost !== undefined)).toEqual([]);
 });
 
-it('a pinned observer ends once another cluster answers and no member of its own does', async () => {
+it('with clusterId set, an observer fails once only members of another cluster are reachable', async () => {
   await using own = await FakeCluster.start(2);
   await using recovered = await FakeCluster.start();
   recovered.id = own.id + 1;

@@ -26,7 +26,7 @@ async function start(listed: Partial<ResponseHeader> = {}) {
   return { client, reader };
 }
 
-it('a reader of an earlier release is asked once for what it refuses, and keeps getting ranges', async () => {
+it('a reader of an earlier release gets no more call types that it has refused, but still gets ranges', async () => {
   const { client, reader } = await start();
   let refusals = 0;
   reader.refuseWatch = () => {
@@ -43,7 +43,7 @@ it('a reader of an earlier release is asked once for what it refuses, and keeps 
 });
 
 it.each([{ clusterId: 99 }, { memberId: 99 }])(
-  'a machine that is not the listed reader %o gets no call',
+  'a machine whose ids differ from those of the listed reader (%o) gets only status calls',
   async (listed) => {
     const { client, reader } = await start(listed);
     await eventually(async () => {

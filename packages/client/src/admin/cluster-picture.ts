@@ -11,7 +11,7 @@ export interface ClusterPicture {
   readonly series: readonly MemberSeries[];
   /** The endpoint that sent this picture. */
   readonly endpoint: string;
-  /** Set if the stream broke: this is the last picture again, and the client looks for another machine. */
+  /** Set if the stream broke. The other fields repeat the last state received, while the client fails over. */
   readonly lost: ClientError | undefined;
 }
 

@@ -12,7 +12,7 @@ import { linkSignals, onAbort } from '../runtime/abort-signals.js';
 import { type ClusterPicture, nextPicture } from './cluster-picture.js';
 import { type LinkDeps, type LinkEvents, ObservationLink } from './observation-link.js';
 
-/** `timeoutMs` limits the wait for the first picture. With `endpoint`, no other machine is asked. */
+/** `timeoutMs` limits the wait for the first `ClusterPicture`. Setting `endpoint` disables failover. */
 export type PictureOptions = Omit<CallOptions, 'retry'>;
 
 interface ObserversDeps extends LinkDeps {

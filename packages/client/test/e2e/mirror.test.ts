@@ -61,7 +61,7 @@ describe('a mirror', { timeout: START_MS }, () => {
     return revision;
   }
 
-  it('copies pages, follows, keeps transactions whole, and leaves a true copy', async () => {
+  it('copies in pages, follows changes, keeps transactions atomic, and leaves an exact copy', async () => {
     await write(20, 'first');
     await destination.put('to/stale', 'x');
     await destination.put('elsewhere', 'y');

@@ -59,7 +59,7 @@ describe('users and roles', { timeout: START_MS }, () => {
     await alice.close();
   });
 
-  it('a changed password ends no watch, lock or wait if a function supplies it, even late', async () => {
+  it('watches, locks and waiters survive a password change, even if credentials() learns of it late', async () => {
     await root.auth.userAdd('bob', { password: 'old' });
     await root.auth.userGrantRole('bob', 'root');
     let password = 'old';
