@@ -29,7 +29,7 @@ export function checkRivals(situation: Situation, isLed: boolean): Decision | nu
     const met = { clusterId: own.clusterId ?? '', cause: 'clusters-met', lost: 'everything' } as const;
     return yieldTo(winner, [claimOn(winner, own, all) ?? met]);
   }
-  return awaitRequest(first);
+  return awaitRequest(first, hasReplaced(own, first, all));
 }
 
 /** The same for clusters that run on copies of one directory, and so have one id. */
@@ -51,12 +51,14 @@ export function isClone(own: GenerationReport, other: GenerationReport): boolean
 function mayGiveUp({ own, all, isAutomatic }: Situation, winner: GenerationReport): boolean {
   if (isEmpty(own, all) || clusterOf(own, all).some(({ isRequested }) => isRequested)) return true;
   const claim = claimOn(winner, own, all);
+  if (claim?.cause === 'clusters-met') return true;
+  const { createdAtMs, quorumSinceMs } = tenureOf(own, all);
+  // A quick restart can cost the precedence, but not the data: this cluster served while the other took it for gone.
+  if (quorumSinceBeside(own, winner, all) !== quorumSinceMs) return false;
   // The request that replaced this cluster does not cover what it has acknowledged since.
-  if (claim !== undefined)
-    return isAutomatic || claim.cause === 'clusters-met' || quorumSinceBeside(own, winner, all) === null;
-  const { createdAtMs } = tenureOf(own, all);
-  const quorumSinceMs = quorumSinceBeside(winner, own, all);
-  return isAutomatic && createdAtMs !== null && quorumSinceMs !== null && quorumSinceMs <= createdAtMs;
+  if (claim !== undefined) return isAutomatic || quorumSinceMs === null;
+  const winnerSinceMs = quorumSinceBeside(winner, own, all);
+  return isAutomatic && createdAtMs !== null && winnerSinceMs !== null && winnerSinceMs <= createdAtMs;
 }
 
 /** A cluster that is not in service waits for its rivals to go: one may have begun to serve since it answered. */
@@ -76,14 +78,15 @@ function awaitSuccessor(own: GenerationReport, all: Machines): Withhold | null {
   };
 }
 
-function awaitRequest(winner: GenerationReport): Withhold {
+function awaitRequest(winner: GenerationReport, isSuccessor = false): Withhold {
   const why = isPassive(winner) ? 'runs an earlier release and cannot yield' : 'takes precedence';
+  const caution = isSuccessor ? ', but lacks all writes since this cluster replaced it' : '';
   const advice =
     'to join it and give up the data of this one, call cluster.recover() here; to keep this one, restart the copies of the other without their data';
   return {
     kind: 'withhold',
     needsRequest: true,
-    reason: `peers leads to a second cluster, at ${winner.peerUrl}, which ${why}; ${advice}`,
+    reason: `peers leads to a second cluster, at ${winner.peerUrl}, which ${why}${caution}; ${advice}`,
   };
 }
 

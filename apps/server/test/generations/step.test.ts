@@ -150,6 +150,28 @@ it.for([0, 5000])('but not over a cluster that started meanwhile, and is found a
   expect(whyNotReady(a.state, a.moment)).toContain('recover() here');
 });
 
+it.for([0, 5000])(
+  'keeps its data if a successor started just before its restart, and is found after %d ms',
+  (hiddenMs) => {
+    const a = serving();
+    a.run(3000);
+    const other = successor(a.nowMs - 1000);
+    a.restart(1000);
+    a.run(hiddenMs);
+    expect(a.run(120_000, other)).toBeUndefined();
+    expect(whyNotReady(a.state, a.moment)).toContain('recover() here');
+  },
+);
+
+it('warns that a former generation that returned during its restart lacks its writes', () => {
+  const a = serving();
+  const replaced = [{ clusterId: 'd', cause: 'majority-lost', lost: 'recent-changes' }] as const;
+  a.run(TICK_MS, voter('b', { leaderId: 'a' }, { replaced }));
+  a.restart(20_000);
+  expect(a.run(5000, leader('d', since(a.nowMs - 10_000)))).toBeUndefined();
+  expect(whyNotReady(a.state, a.moment)).toContain('lacks all writes since this cluster replaced it');
+});
+
 it.for(['restart', 'pause'])('loses it in a long %s', (outage) => {
   const a = serving();
   a.nowMs += 60_000;

@@ -224,10 +224,12 @@ async function lose(site: Deployment, victims: readonly Machine[], meanwhile?: (
 async function rejoin(site: Deployment, kept: Machine[], mistaken: Machine[]): Promise<void> {
   // A quick restart does not interrupt the quorum, if the disks show that it began after the other cluster did.
   if (site.setup.goneAfterMs > 2 * MEET_MS && site.random.chance(0.5)) {
-    await site.run(SAVED_MS);
+    const isOrderKnown = site.random.chance(0.5);
+    if (isOrderKnown) await site.run(SAVED_MS);
     for (const machine of kept) machine.kill();
     for (const machine of kept) machine.start();
     await site.run(2 * MEET_MS);
+    if (!isOrderKnown) return meetInUnknownOrder(site, kept, mistaken);
   }
   const apps = site.apps.filter(({ machine }) => mistaken.includes(machine));
   for (const app of apps) app.losses = [];
@@ -241,6 +243,21 @@ async function rejoin(site: Deployment, kept: Machine[], mistaken: Machine[]): P
   const untold = apps.find(({ losses }) => losses.length === 0);
   if (untold !== undefined)
     throw new Violation('loss-reported', `${untold.machine.name} has rejoined without an event`);
+}
+
+/** Either cluster may stay ready, but the voters that have kept their quorum give up their data only on request. */
+async function meetInUnknownOrder(site: Deployment, kept: Machine[], mistaken: Machine[]): Promise<void> {
+  const clusterId = leadersAmong(kept)[0]?.peer?.clusterId;
+  site.heal();
+  await site.run(recoveryMs(site));
+  const leaders = leadersAmong(site.machines).filter(({ peer }) => peer?.clusterId === clusterId);
+  if (leaders.length === 0) throw new Violation('only-on-request', 'a cluster has yielded after a quick restart');
+  const serves = (await site.writable(leaders)).length > 0;
+  if (!serves) site.writes.keepOnly(new Set());
+  const app = site.random.pick(site.apps.filter(({ machine }) => (serves ? mistaken : kept).includes(machine)));
+  app.isRequesting = true;
+  await site.expectReady();
+  app.isRequesting = false;
 }
 
 /** Heals the network and the name. The leader of these machines must accept every write meanwhile. */

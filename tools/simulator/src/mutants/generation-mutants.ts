@@ -86,7 +86,11 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     name: 'rivals-both-serve',
     mistake: 'clusters that have met keep serving',
     edits: [
-      { file: 'apps/server/src/generations/rivals.ts', find: 'return awaitRequest(first);', replace: 'return null;' },
+      {
+        file: 'apps/server/src/generations/rivals.ts',
+        find: 'return awaitRequest(first, hasReplaced(own, first, all));',
+        replace: 'return null;',
+      },
     ],
   },
   {
