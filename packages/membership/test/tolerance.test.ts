@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { checkRollout, failureTolerance, type MemberView, redundancyProblems, zoneTolerance } from '../src/index.js';
-import { NOW_MS, policy, silentFor, standby, view, voter } from './views.js';
+import { learner, NOW_MS, policy, silentFor, standby, view, voter } from './views.js';
 
 /** One voter for each letter, which is its zone. In `broken`, 23 means that n2 reports no connection to n3. */
 function voters(zones: string, ...broken: number[]): MemberView[] {
@@ -51,6 +51,14 @@ it('missing voters, broken links and an avoidable majority in one zone are probl
   expect(codes(voters('a'))).toEqual(['under-size']);
   expect(codes(voters('abc', 23, 32))).toEqual(['link-down']);
   expect(codes(voters('aba'), { standbys: [standby(9, { zone: 'c' })] })).toEqual(['zone-majority']);
+});
+
+it('too few voters call for another machine only if no learner can take the vote', () => {
+  const remedyWith = (state: Partial<MemberView>) =>
+    redundancyProblems(view([...voters('aa'), learner(3, state)]), policy({ activeSize: 3 }))[0]?.remedy;
+  expect(remedyWith({ promotion: 'auto' })).toMatch(/^Enough learners/);
+  expect(remedyWith({ promotion: 'manual' })).toMatch(/^Start another machine/);
+  expect(remedyWith({ promotion: 'auto', ...silentFor(60_000) })).toMatch(/^Start another machine/);
 });
 
 it('a rollout waits while two other voters have no connection', () => {

@@ -18,7 +18,7 @@ export function redundancyProblems(view: ClusterView, policy: Policy): Problem[]
   const isUnderSize = activeSize !== 'auto' && voters < activeSize;
   const links = brokenLinks(view).map((pair) => pair.map((voter) => voter.name || describeMember(voter)).sort());
   return [
-    ...(isUnderSize ? [problemOf('under-size', null, `${voters} of ${activeSize}`)] : []),
+    ...(isUnderSize ? [underSizeProblem(view, voters, activeSize)] : []),
     ...links.map((names) => problemOf('link-down', null, names.join(' and '))),
     ...(policy.spreadBy === 'none' ? [] : zoneProblems(view, voters)),
     ...view.members
@@ -26,6 +26,15 @@ export function redundancyProblems(view: ClusterView, policy: Policy): Problem[]
       .flatMap((member) => fitnessProblems(view, member)),
     ...standbyProblems(view),
   ];
+}
+
+function underSizeProblem(view: ClusterView, voters: number, activeSize: number): Problem {
+  const problem = problemOf('under-size', null, `${voters} of ${activeSize}`);
+  const candidates = membersInRole(view, MemberRole.Learner).filter(
+    ({ answers, promotion }) => answers && (promotion === 'auto' || promotion === 'join'),
+  );
+  if (voters + candidates.length < activeSize) return problem;
+  return { ...problem, remedy: 'Enough learners are running; the status shows what their promotion waits for.' };
 }
 
 function zoneProblems(view: ClusterView, voters: number): Problem[] {
