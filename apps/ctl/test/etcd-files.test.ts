@@ -86,3 +86,11 @@ test.each([
   expect([code === 0, stderr]).toEqual([false, expect.stringMatching(message)]);
   expect(await files()).toEqual(before);
 });
+
+test.each([
+  ['status', '.', 'is a directory'],
+  ['save', 'no/new', 'no such file or directory'],
+])('snapshot %s %s names the given path in its error', async (command, name, cause) => {
+  const { stderr } = await capture(['snapshot', command, path(name), `--endpoints=unix://${path('socket')}`]);
+  expect(stderr).toBe(`Error: open ${path(name)}: ${cause}\n`);
+});

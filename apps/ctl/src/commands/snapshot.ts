@@ -44,8 +44,9 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
     const [file] = words;
     if (file === undefined || words.length > 1) throw badArgs('snapshot status requires exactly one argument');
     const printer = printerFor(resolveGlobalFlags(status, context.io.env), context.io);
-    if ((await statIfExists(file)) === null)
-      throw new CtlError(ExitCode.error, `stat ${file}: no such file or directory`);
+    const found = await statIfExists(file);
+    if (found === null) throw new CtlError(ExitCode.error, `stat ${file}: no such file or directory`);
+    if (found.isDirectory()) throw new CtlError(ExitCode.error, `open ${file}: is a directory`);
     // Loads a state machine, which few commands need.
     const { checkSnapshot } = await import('../snapshots/check-snapshot.js');
     const { hash, revision, keys, bytes } = await checkSnapshot(context.io, file);

@@ -25,6 +25,7 @@ export async function saveSnapshot(blobs: AsyncIterable<Uint8Array>, path: strin
     if (code === 'damaged-snapshot') {
       throw new CtlError(ExitCode.error, `${message}; save a snapshot from another member`, { cause });
     }
+    if (code === 'ENOENT') throw new CtlError(ExitCode.error, `open ${path}: no such file or directory`, { cause });
     throw syscall === undefined ? cause : new CtlError(ExitCode.error, message, { cause });
   }
 }
