@@ -49,7 +49,7 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     expect(await fill.exited(), fill.output).toEqual({ code: 0, signal: null });
     expect(await operator.follow(next())).toBe('');
     await operator.follow(next());
-    await operator.sees(4, /n4 +learner +in sync +0 +10\.0\.0\.4:2379/);
+    await operator.sees(4, /n4 +learner +in sync +0 +a +10\.0\.0\.4:2379/);
     expect(operator.server(4).output).toMatch(/snapshot/);
     const count = 'ctl --endpoints 10.0.0.4:2379 get key/ --prefix --consistency=s --count-only -w json';
     expect(JSON.parse(await operator.run(2, count))).toMatchObject({ count: KEYS });

@@ -50,7 +50,10 @@ export class Operator {
   /** Types the block on its machines, and returns what it prints. If it starts servers, waits until they are ready. */
   async follow(block: string, on: readonly number[] = machinesOf(block)): Promise<string> {
     const printed = on.map((n) => {
-      const own = block.replace(/^name=n\d/m, `name=n${n}`).replace(/ address=[\d.]+/, ` address=10.0.0.${n}`);
+      const own = block
+        .replace(/^name=n\d/m, `name=n${n}`)
+        .replace(/ address=[\d.]+/, ` address=10.0.0.${n}`)
+        .replace(' zone=a', ` zone=${'abc'[(n - 1) % 3]}`);
       return /^understudy\b/m.test(block) ? this.serve(n, own) : this.run(n, own);
     });
     return (await Promise.all(printed)).join('');
