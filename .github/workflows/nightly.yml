@@ -92,3 +92,6 @@ jobs:
           echo "$folder" >> "$GITHUB_PATH"
       - run: .ci/as-root npm run test:full -- "$PART"
       - run: .ci/check-skips
+      - name: Run the tests that need etcd 3.4
+        if: matrix.part == 'migrations'
+        run: .ci/as-root .ci/with-old-etcd

@@ -5,7 +5,7 @@ const ALLOWED: readonly RegExp[] = [
   /^packages\/raft-core\/test\/conformance\.test\.ts > conformance: \w+ > there are no scripts at /,
   // Root has every permission. The CI workflow runs this file once more without root.
   /^packages\/store\/test\/level-store\.test\.ts > .*a directory without permission/,
-  // These need an older etcd than the 3.7 that comes first in PATH.
+  // These need an older etcd than the 3.7 that comes first in PATH. `.ci/with-old-etcd` runs them.
   /^tools\/conformance\/test\/e2e\/gateway\.test\.ts > .* \[it is for etcd 3\.4\]$/,
   /^apps\/ctl\/test\/e2e\/migrate-interrupted\.long\.test\.ts > .* \[this etcd checks permissions behind the fence\]$/,
 ];
