@@ -4,8 +4,10 @@ import { cpus, release, totalmem } from 'node:os';
 
 export function machineFacts(): string {
   const [cpu] = cpus();
+  // What an earlier run has saved is no change of the code.
+  const changes = git('status', '--porcelain', '--', ':/', ':/!docs', ':/!tools/bench/figures.json');
   return [
-    `commit ${git('rev-parse', '--short', 'HEAD')}${git('status', '--porcelain') === '' ? '' : ' with uncommitted changes'}`,
+    `commit ${git('rev-parse', '--short', 'HEAD')}${changes === '' ? '' : ' with uncommitted changes'}`,
     `Node ${process.versions.node}`,
     `${cpus().length} x ${cpu?.model.trim() ?? 'unknown CPU'}`,
     `${Math.round(totalmem() / 1024 ** 3)} GiB`,
