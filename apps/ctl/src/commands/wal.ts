@@ -67,7 +67,7 @@ const ENGINE_NAMES: Readonly<Record<WalEngine, string>> = { segments: 'segments'
 function addConvert(group: Command, context: RunContext): void {
   const command = group
     .command('convert')
-    .description('move the log to another engine; the first release does not open one in segments')
+    .description('move the log to another engine; the release of cluster version 1 cannot open segments')
     .argument('<data-dir>', 'the --data-dir of the member')
     .addOption(new Option('--to <engine>', 'the engine').choices(Object.keys(ENGINE_NAMES)).default('segments'));
   command.action(async (dataDir: string, { to }: { readonly to: WalEngine }) => {
