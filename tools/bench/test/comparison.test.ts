@@ -63,6 +63,11 @@ test('saving replaces the measured scenarios, keeps the others with their machin
   expect(chartOf(linesOf(all)).match(/<rect /g)?.length).toBe(2);
 });
 
+test('the committed figures are from one kind of machine', () => {
+  const machines = Object.values(readFigures()).map(({ machine }) => machine.split(' · ').slice(1).join());
+  expect([...new Set(machines)]).toHaveLength(1);
+});
+
 test('the table has both sides, the ratio with its spread, and failed requests only if there were some', () => {
   const comparison = new Comparison('level', 'segments');
   const p99 = { name: 'put: p99', unit: 'ms', better: 'less' } as const;
