@@ -105,12 +105,15 @@ test('stop waits drainTimeoutMs for a proposal that cannot commit', async () => 
   expect(await proposal).toMatchObject({ code: 'stopped', outcome: 'unknown' });
 });
 
-test('a leader whose voters stop with it neither waits for a successor nor warns', async () => {
-  const { node, members, warn } = await start([1, 2, 3], {});
+test.each([
+  { ids: [1, 2, 3], stopping: 2 },
+  { ids: [1, 2, 3, 4, 5], stopping: 3 },
+])('a leader neither waits for a successor nor warns if $stopping of $ids stop with it', async ({ ids, stopping }) => {
+  const { node, members, warn } = await start(ids, {});
   const stopped = vi.fn();
   node.propose(BODY).catch(() => undefined);
   void node.stop({ handOver: true }).then(stopped);
-  for (const other of members) if (other.node !== node) void other.transport.stop();
+  for (const other of members.filter((member) => member.node !== node).slice(0, stopping)) void other.transport.stop();
   await vi.advanceTimersByTimeAsync(50);
   expect(stopped).toHaveBeenCalled();
   expect(warn).not.toHaveBeenCalled();

@@ -43,6 +43,23 @@ test('"any" is no voter that has just stopped, if another one is as far', () => 
   }
 });
 
+test.each([0, 1] as const)('"any" goes to another voter if the chosen one disconnects (follower %i)', (stopped) => {
+  const { cluster, leader, followers } = three();
+  cluster.time.run(500);
+  const transfer = cluster.transfer(leader.id, 'any');
+  cluster.crash(followers[stopped]);
+  cluster.time.run(200);
+  expect(transfer.value).toBe(followers[1 - stopped]);
+});
+
+test('a transfer to a named member goes to no other if that one disconnects', () => {
+  const { cluster, leader, followers } = three();
+  const transfer = cluster.transfer(leader.id, followers[0]);
+  cluster.crash(followers[0]);
+  expect(cluster.settle(transfer).error).toMatchObject({ code: 'timeout' });
+  expect(leader.core.isLeader).toBe(true);
+});
+
 test('there must be such a voter', () => {
   const { cluster, leader, followers } = three();
   cluster.start(4);

@@ -222,7 +222,7 @@ export class NodeCore<Result, Local> {
       if (raw.lead === 0) reads.tickWithoutLeader();
       else for (const number of reads.tick()) raw.readIndex(number);
       proposals.tryAgain();
-      requests.tick();
+      requests.tick((id) => this.#quorum.isConnected(id));
       compaction.tick();
       this.#eviction.tick(this.applied);
       sender.tick();

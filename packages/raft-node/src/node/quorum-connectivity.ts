@@ -21,6 +21,10 @@ export class QuorumConnectivity {
     this.#connected.delete(peer);
   }
 
+  isConnected(peer: number): boolean {
+    return this.#connected.has(peer);
+  }
+
   /** True once for each time that a connection was made and a quorum of `confState` is connected. */
   take({ voters, votersOutgoing }: ConfState): boolean {
     if (!this.#news || voters.length === 0 || !this.#has(voters) || !this.#has(votersOutgoing)) return false;

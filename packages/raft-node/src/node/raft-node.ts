@@ -91,10 +91,10 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   readonly #clock: Clock;
   readonly #core: NodeCore<Result, Local>;
   readonly #ticker: Ticker;
-  // The last `leader-change` named this member.
   /** Ends the handover of a stopping leader; null before it begins. */
   #handover: AbortController | null = null;
   #hadLeader = false;
+  /** The last `leader-change` named this member. */
   #announcedLeading = false;
   #stopped: Promise<void> | null = null;
 
@@ -248,7 +248,10 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     });
   }
 
-  /** Leader only. Resolves with the new leader's id. `'any'` is the most caught-up voter that answers. */
+  /**
+   * Leader only. Resolves with the new leader's id. `'any'` is the most caught-up voter that answers, or the next best
+   * if that one disconnects.
+   */
   transferLeadership(to: number | 'any', options: CallOptions = {}): Promise<number> {
     const timeoutMs = options.timeoutMs ?? 2 * this.#options.electionTimeoutMs;
     return request<number>(options.signal, (answer) => {
@@ -321,7 +324,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       onConnected: (peer, lane) => core.peerConnected(peer, lane),
       onDisconnected: (peer, lane) => {
         core.peerDisconnected(peer, lane);
-        if (this.#handover !== null && this.#isAlone()) this.#handover.abort();
+        if (this.#handover !== null && this.#isCutOff()) this.#handover.abort();
       },
       onPeerDead: (peer) => core.peerDead(peer),
       onFatal: (error) => core.transportFailed(error),
@@ -422,7 +425,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     const { log, stateMachine, transport } = this.#deps;
     const { drainTimeoutMs } = this.#options;
     if (handOver && this.isLeader && drainTimeoutMs > 0) await this.#handOver(drainTimeoutMs);
-    await this.#drain(drainTimeoutMs, () => handOver && this.confState.voters.length > 1 && this.#isAlone());
+    await this.#drain(drainTimeoutMs, () => handOver && this.#isCutOff());
     this.#core.refuseNew();
     // After a failure nothing more can be flushed.
     await new Promise<void>((resolve) => this.#core.flush(() => resolve()));
@@ -443,21 +446,22 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   async #handOver(timeoutMs: number): Promise<void> {
     const { logger } = this.#deps;
     this.#handover = new AbortController();
-    if (this.#isAlone()) this.#handover.abort();
+    if (this.confState.voters.every((id) => id === this.id) || this.#isCutOff()) this.#handover.abort();
     const { signal } = this.#handover;
     await this.transferLeadership('any', { timeoutMs, signal }).catch((error: unknown) => {
-      if (signal.aborted) logger?.info('no other voter is connected to take over leadership', {});
+      if (signal.aborted) logger?.info('too few voters are connected to hand over leadership', {});
       else logger?.warn('leadership was not handed over', { error: asError(error) });
     });
   }
 
-  #isAlone(): boolean {
-    return this.confState.voters.every(
-      (id) => id === this.id || this.#deps.transport.peerStatus(id)?.connected === false,
-    );
+  /** The voters that are still connected are no quorum. */
+  #isCutOff(): boolean {
+    const { voters } = this.confState;
+    const lost = voters.filter((id) => id !== this.id && this.#deps.transport.peerStatus(id)?.connected === false);
+    return 2 * lost.length >= voters.length;
   }
 
-  /** `isCutOff` ends the wait early: without another voter, nothing more commits. */
+  /** `isCutOff` ends the wait early: without a quorum, nothing more commits. */
   async #drain(timeoutMs: number, isCutOff: () => boolean): Promise<void> {
     const until = this.#clock.now() + timeoutMs;
     let wasIdle = false;

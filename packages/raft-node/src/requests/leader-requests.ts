@@ -59,6 +59,7 @@ class PendingChange extends Waiter {
 class PendingTransfer extends Waiter {
   constructor(
     private readonly requests: LeaderRequests,
+    readonly to: number | 'any',
     readonly done: TransferDone,
   ) {
     super();
@@ -117,14 +118,18 @@ export class LeaderRequests {
     refuse: (code: RaftNodeErrorCode, why: string) => null,
   ): Waiter | null {
     const why = 'a voter that stays must make this change';
-    const status = this.deps.raw.status();
-    const progress = status.progress.filter(({ id }) => successors.includes(id));
-    const target = transferTarget({ ...status, progress }, 'any', this.deps);
+    const target = this.#bestSuccessor((id) => successors.includes(id));
     if (typeof target === 'string') return refuse('invalid-target', `${why}: ${target}`);
     return this.transferLeadership(target, ticks, (error, leader) => {
       if (error === null) refuse('not-leader', `${why}: the leader is now ${leader}`);
       else refuse(error.code, `${why}: ${error.message}`);
     });
+  }
+
+  #bestSuccessor(isCandidate: (id: number) => boolean): number | string {
+    const status = this.deps.raw.status();
+    const progress = status.progress.filter(({ id }) => isCandidate(id));
+    return transferTarget({ ...status, progress }, 'any', this.deps);
   }
 
   /**
@@ -151,7 +156,7 @@ export class LeaderRequests {
       done(null, this.deps.self);
       return null;
     }
-    const pending = new PendingTransfer(this, done);
+    const pending = new PendingTransfer(this, to, done);
     this.#transfer = pending;
     this.deps.wheel.add(pending, ticks);
     raw.transferLeadership(target);
@@ -188,12 +193,18 @@ export class LeaderRequests {
     pending.done(null, leader);
   }
 
-  /** The core abandons a transfer after an election timeout, and continues to lead. */
-  tick(): void {
+  tick(isConnected: (id: number) => boolean): void {
     const pending = this.#transfer;
-    if (pending === null || this.deps.raw.state !== StateType.Leader || this.deps.raw.leadTransferee !== 0) return;
-    this.takeTransfer(pending);
-    pending.done(new RaftNodeError('timeout', 'the member did not take over within an election timeout'), 0);
+    const { raw } = this.deps;
+    if (pending === null || raw.state !== StateType.Leader) return;
+    if (raw.leadTransferee === 0) {
+      // The core abandons a transfer after an election timeout, and continues to lead.
+      this.takeTransfer(pending);
+      pending.done(new RaftNodeError('timeout', 'the member did not take over within an election timeout'), 0);
+    } else if (pending.to === 'any' && !isConnected(raw.leadTransferee)) {
+      const target = this.#bestSuccessor(isConnected);
+      if (typeof target === 'number') raw.transferLeadership(target);
+    }
   }
 
   endAll(code: RaftNodeErrorCode, why: string, cause?: unknown): void {
