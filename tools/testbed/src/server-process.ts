@@ -50,7 +50,8 @@ export class ServerProcess {
     if (this.running) throw new Error(`process ${this.pid} is running already`);
     const child = spawn(this.#command, [...this.#args, ...extraArgs], {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, NO_COLOR: '1', ...extraEnv },
+      // A server would warn about the test runner's variable, which has the prefix of its own.
+      env: { ...process.env, UNDERSTUDY_TIER: undefined, NO_COLOR: '1', ...extraEnv },
     });
     this.#child = child;
     this.#exit = once(child, 'close').then(([code, signal]) => ({ code, signal }) as Exit);
