@@ -240,24 +240,34 @@ async function rejoin(site: Deployment, kept: Machine[], mistaken: Machine[]): P
     if (leadersAmong(mistaken).length === 0) throw new Violation('only-on-request', 'the second cluster has yielded');
   }
   await request(site, site.machines, site.random.pick(apps));
-  const untold = apps.find(({ losses }) => losses.length === 0);
-  if (untold !== undefined)
-    throw new Violation('loss-reported', `${untold.machine.name} has rejoined without an event`);
+  expectLossReported(apps);
 }
 
 /** Either cluster may stay ready, but the voters that have kept their quorum give up their data only on request. */
 async function meetInUnknownOrder(site: Deployment, kept: Machine[], mistaken: Machine[]): Promise<void> {
   const clusterId = leadersAmong(kept)[0]?.peer?.clusterId;
+  for (const app of site.apps) app.losses = [];
   site.heal();
   await site.run(recoveryMs(site));
   const leaders = leadersAmong(site.machines).filter(({ peer }) => peer?.clusterId === clusterId);
   if (leaders.length === 0) throw new Violation('only-on-request', 'a cluster has yielded after a quick restart');
   const serves = (await site.writable(leaders)).length > 0;
   if (!serves) site.writes.keepOnly(new Set());
-  const app = site.random.pick(site.apps.filter(({ machine }) => (serves ? mistaken : kept).includes(machine)));
+  const others = leadersAmong(site.machines).filter((machine) => !leaders.includes(machine));
+  const [stray] = serves ? await site.writable(others) : [];
+  if (stray !== undefined) throw new Violation('one-generation', `${stray.name} accepts writes in a second cluster`);
+  const yielding = site.apps.filter(({ machine }) => (serves ? mistaken : kept).includes(machine));
+  const app = site.random.pick(yielding);
   app.isRequesting = true;
   await site.expectReady();
   app.isRequesting = false;
+  expectLossReported(yielding);
+}
+
+function expectLossReported(apps: Deployment['apps']): void {
+  const untold = apps.find(({ losses }) => losses.length === 0);
+  if (untold === undefined) return;
+  throw new Violation('loss-reported', `${untold.machine.name} has rejoined without an event`);
 }
 
 /** Heals the network and the name. The leader of these machines must accept every write meanwhile. */
