@@ -32,6 +32,8 @@ const PACKAGES: readonly Step[] = [
 const UNIT = '--project=!e2e';
 const E2E = '--project=e2e';
 const NOT_SLOW = '--tagsFilter=!slow';
+/** Tests of failures provoke process warnings. Listeners still get them, and CI prints them. */
+const NO_WARNINGS = '--execArgv=--no-warnings';
 
 // There are more workers than cores: some unit tests wait for a while, and end-to-end tests wait more than they work.
 const UNIT_AND_E2E = [
@@ -40,7 +42,7 @@ const UNIT_AND_E2E = [
 ];
 const QUICK = [
   ...CHECKS,
-  { ...vitest('unit tests', 'quick', UNIT, NOT_SLOW, '--maxWorkers=4'), quiet: true },
+  { ...vitest('unit tests', 'quick', UNIT, NOT_SLOW, NO_WARNINGS, '--maxWorkers=4'), quiet: true },
   { ...vitest('end-to-end tests', 'quick', E2E, NOT_SLOW, '--maxWorkers=5'), quiet: true },
 ];
 export const CI_STEPS: readonly Step[] = [
