@@ -24,7 +24,7 @@ const PARTS = {
   mutants: { about: "the simulator's planted bugs", paths: /^tools\/simulator\/test\/mutants\./ },
   simulator: {
     about: 'simulated clusters under seeded faults',
-    paths: /^tools\/simulator\/test\/(backups|claims|corruption|coverage|generations|seeds|shrink|slowness)\./,
+    paths: /^tools\/simulator\/test\/(backups|claims|corruption|coverage|generations|shrink|slowness)\./,
   },
   scenarios: { about: 'simulated fleets with standbys, replacements and scaling', paths: /^tools\/simulator\// },
   ladder: {

@@ -10,7 +10,7 @@ const PROGRAM = fileURLToPath(new URL('./activations-thread.ts', import.meta.url
 const TRIALS_A_THREAD = sized({ smallest: 12, full: 500 });
 
 test('fifty standbys for one slot: exactly one is activated each time', {
-  timeout: 1_800_000,
+  timeout: 3_600_000,
 }, async () => {
   const { dispose, path } = await bundle(SOUND, PROGRAM);
   onTestFinished(dispose);

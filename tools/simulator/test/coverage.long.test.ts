@@ -1,4 +1,5 @@
 /** Enough seeds that every sort of fault, and everything rare that faults are to bring about, happens in them. */
+import { sized } from '@understudy/testbed';
 import { expect, test } from 'vitest';
 import { LOG_DAMAGES, STORE_DAMAGES } from '../src/disk/damage.js';
 import { DISK_EVENTS, type DiskEvent } from '../src/disk/disk.js';
@@ -6,9 +7,8 @@ import { FAULT_KINDS } from '../src/faults/schedule.js';
 import { buildSimulator } from '../src/mutants/build.js';
 import { campaign, seedsFrom } from '../src/runs/campaign.js';
 
-const SEEDS = 300;
-/** Two simulated hours. */
-const LEAST_SIMULATED_MS = 2 * 3_600_000;
+const SEEDS = sized({ smallest: 300, full: 3_300 });
+const LEAST_SIMULATED_MS = sized({ smallest: 2, full: 20 }) * 3_600_000;
 
 /** Log and state sync every batch, so this happens only with a planted bug. */
 const ONLY_WITH_A_BUG: DiskEvent = 'lost what was not synced';
@@ -27,7 +27,7 @@ const SORTS = [
   ...DISK_EVENTS.filter((what) => what !== ONLY_WITH_A_BUG).map((what) => `disk ${what}`),
 ];
 
-test('three hundred seeds meet every kind of fault and keep every invariant', { timeout: 900_000 }, async () => {
+test('cluster runs meet every kind of fault and keep every invariant', { timeout: 3_600_000 }, async () => {
   const options = { nextSeed: seedsFrom(1, SEEDS), maxFailures: 3, cases: [] };
   const { failures, tally } = await campaign(options, await buildSimulator());
   const broken = failures.map(({ plan, result }) => `seed ${plan.setup.seed}: ${result.violation?.message}`);

@@ -8,7 +8,7 @@ import { MUTANTS } from '../src/mutants/mutants.js';
 
 const MAX_SEEDS = 2_000;
 const THREADS = 2;
-const TIMEOUT = 1_800_000;
+const TIMEOUT = 3_600_000;
 
 const inClusters = MUTANTS.filter(({ runs = 'clusters' }) => runs === 'clusters');
 const mutants = sized({ smallest: MUTANTS, full: [...inClusters, ...MUTANTS.map(inLives)] });

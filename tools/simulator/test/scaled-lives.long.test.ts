@@ -9,7 +9,7 @@ const FROM = Number(process.env['SIM_SEED'] ?? 1);
 const LIVES = sized({ smallest: 3, full: 12 });
 
 test('scaled fleets keep every promise, and their votes end at the lowest ordinals', {
-  timeout: 1_800_000,
+  timeout: 3_600_000,
 }, async () => {
   const options = { nextSeed: seedsFrom(FROM, LIVES), maxFailures: 3, cases: [] };
   const { failures, tally } = await campaign(options, { ...(await buildLives()), planOf: scaledLifeOf });

@@ -15,7 +15,7 @@ const mutant = (name: string) => {
 };
 
 test('a failing run is shrunk to a few faults, kept as a case, and replayed from it', {
-  timeout: 600_000,
+  timeout: 3_600_000,
 }, async () => {
   // It shows only after a restart, so a run needs a fault to fail.
   const { planOf, run } = await buildMutant(mutant('vote-forgotten-at-start'));

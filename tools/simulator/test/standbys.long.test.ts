@@ -4,7 +4,7 @@ import { withFleet } from '../src/machines/fleet.js';
 import { allStandBy, begin, follower, MINUTE_MS, names, SECOND_MS, UNHURRIED } from './fleets.js';
 
 // All of it is computing: on a busy machine it takes several times as long.
-vi.setConfig({ testTimeout: 600_000 });
+vi.setConfig({ testTimeout: 3_600_000 });
 
 test('a voter that is lost is removed after half an hour, and not before', async () => {
   await withFleet({ voters: 3, flags: UNHURRIED }, async (fleet) => {
