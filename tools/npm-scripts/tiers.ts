@@ -1,5 +1,5 @@
 // Runs the steps of a test tier one after the other, and prints one summary.
-// Steps never overlap, since the end-to-end tests have deadlines and there may be only two cores.
+// Only background steps overlap with others, since end-to-end tests have deadlines and there may be only two cores.
 
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
@@ -11,7 +11,7 @@ import { FRESH, runParts, usageError } from './src/long-run.js';
 import { formatTable, PartResults } from './src/part-results.js';
 import { ROOT } from './src/root.mjs';
 import { SLOW_FILES } from './src/slow-files.js';
-import { CI_STEPS, quickSteps, stepsOfPart } from './src/tier-plan.js';
+import { CI_STEPS, quickSteps, runsInBackground, stepsOfPart } from './src/tier-plan.js';
 import { runStep, type Step, type StepResult } from './src/tier-step.js';
 import { type Counts, formatCounts, formatDuration, total } from './src/tier-summary.js';
 
@@ -99,8 +99,10 @@ async function runLong(size: Size, args: readonly string[]): Promise<TierRun> {
     return steps;
   };
   const results = new PartResults(join(RESULTS, 'parts', size));
-  const parts = await runParts({ results, commit: currentCommit(), seed: testSeed(), runPart }, args);
-  const notes = ['', formatTable(parts)];
+  const isBackground = (part: PartName): boolean => runsInBackground(part, size);
+  const startedAt = Date.now();
+  const parts = await runParts({ results, commit: currentCommit(), seed: testSeed(), isBackground, runPart }, args);
+  const notes = ['', formatTable(parts), `this run took ${formatDuration(Date.now() - startedAt)}`];
   if (ran.size < parts.length)
     notes.push(`${parts.length - ran.size} of these results are from earlier runs; ${FRESH} repeats all parts`);
   return { steps: [...ran.values()].flat(), counts: total(parts), notes };

@@ -10,6 +10,8 @@ export interface LongRun {
   readonly results: PartResults;
   readonly commit: string;
   readonly seed: number;
+  /** These parts run one after the other, beside the rest. */
+  readonly isBackground: (part: PartName) => boolean;
   readonly runPart: (part: PartName) => Promise<readonly StepResult[]>;
 }
 
@@ -26,6 +28,11 @@ export async function runParts(run: LongRun, args: readonly string[]): Promise<P
   const parts = named.length > 0 ? named : PART_NAMES;
   // All at once, so that the run resumes with the rest if it is interrupted.
   if (args.length > 0) for (const part of parts) run.results.delete(part);
+  const queues = [parts.filter((part) => !run.isBackground(part)), parts.filter(run.isBackground)];
+  return (await Promise.all(queues.map((queue) => runInOrder(run, queue)))).flat();
+}
+
+async function runInOrder(run: LongRun, parts: readonly PartName[]): Promise<PartResult[]> {
   const results: PartResult[] = [];
   for (const part of parts) {
     const earlier = run.results.get(part);

@@ -47,6 +47,5 @@ export function formatTable(results: readonly PartResult[]): string {
   const rows = [COLUMNS, ...results.map((result) => COLUMNS.map((column) => String(result[column])))];
   const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
   const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widthOf(column))).join('  '));
-  const minutes = results.reduce((sum, result) => sum + result.minutes, 0);
-  return [...lines.map((line) => line.trimEnd()), `${minutes.toFixed(1)} minutes in all`].join('\n');
+  return lines.map((line) => line.trimEnd()).join('\n');
 }

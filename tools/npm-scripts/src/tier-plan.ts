@@ -13,7 +13,11 @@ const SHARES_THE_MACHINE = [
   /^tools\/simulator\/test\/(coverage|ladder|scaled-lives|shrink|standbys)\./,
   /^apps\/server\/test\/e2e\/(bootstrap|join-by-name|lost-zone|pod-operations|pods|replace-all|\w+-races)\./,
   /^apps\/console\/test\/e2e\/(cluster|confirmations|keys|operations|reach)\./,
+  /\/e2e\/(flapping-voter|member-faults|small-volume|killed-offline|manual|certificates|tokens|etcdctl|fuzz)\./,
+  /^packages\/embedded\/test\/e2e\/(generations|kept-data)\./,
 ];
+/** They only compute, on virtual time, while most other parts wait. */
+const SIMULATED: readonly PartName[] = ['lives', 'mutants', 'simulator', 'scenarios'];
 
 const CHECKS: readonly Step[] = [
   { name: 'format and lint', bin: 'biome', args: ['check', '.'] },
@@ -66,7 +70,12 @@ export function stepsOfPart(part: PartName, size: Size, paths: readonly string[]
     { ...vitest(`${part} one by one`, 'full', ONE_BY_ONE), files: files.filter(runsAlone) },
   ]
     .filter((step) => step.files.length > 0)
-    .map((step) => atSize(size, step));
+    .map((step) => atSize(size, { ...step, background: runsInBackground(part, size) }));
+}
+
+/** At the full size, a campaign needs both cores to end within its timeout. */
+export function runsInBackground(part: PartName, size: Size): boolean {
+  return size === 'smallest' && SIMULATED.includes(part);
 }
 
 function runsAlone(path: string): boolean {

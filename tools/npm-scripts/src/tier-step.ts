@@ -2,6 +2,7 @@
 // write a JSON report with the counts, and may be retried after a timeout.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isAllowedSkip } from './allowed-skips.js';
@@ -24,6 +25,8 @@ export interface Step {
   readonly counted?: boolean;
   /** Vitest prints progress and failures, and nothing about the tests that pass. */
   readonly quiet?: boolean;
+  /** It runs beside another step: at the lowest CPU priority, and without control of the terminal. */
+  readonly background?: boolean;
 }
 
 /** `failed` is at least 1 unless `ok`, also if the step could not start. */
@@ -95,11 +98,14 @@ async function runVitest(step: Step, place: StepPlace): Promise<RunReport & { re
 /** Returns whether the step ended with exit code 0. */
 async function run(step: Step, place: StepPlace): Promise<boolean> {
   try {
+    const output = place.output ?? 'inherit';
     const child = spawn(...toolCommand(place.tools ?? place.root, step.bin, step.args), {
       cwd: place.root,
-      stdio: place.output ?? 'inherit',
+      stdio: step.background && output === 'inherit' ? ['ignore', 'pipe', 'inherit'] : output,
       env: { ...process.env, ...step.env },
     });
+    child.stdout?.pipe(process.stdout);
+    if (step.background && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
     return (await exitCode(child)) === 0;
   } catch (error) {
     console.error(`could not be started: ${(error as Error).message}`);

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { PART_NAMES, type PartName } from '../src/long-parts.js';
 import { runParts, usageError } from '../src/long-run.js';
@@ -23,7 +24,8 @@ async function run(commit: string, args: string[], faults: { [P in PartName]?: P
     if (faults[part] instanceof Error) throw faults[part];
     return [PASSED, { ...PASSED, ...faults[part] }];
   };
-  return { ran, results: await runParts({ results: new PartResults(folder), commit, seed: 1, runPart }, args) };
+  const results = new PartResults(folder);
+  return { ran, results: await runParts({ results, commit, seed: 1, isBackground: () => false, runPart }, args) };
 }
 
 it('a run continues after a failure, and the next repeats only the failed and incomplete parts', async () => {
@@ -43,6 +45,21 @@ it('a fresh run that was interrupted resumes without older results', async () =>
   await run('a', []);
   await expect(run('b', ['--fresh'], { ladder: new Error('interrupted') })).rejects.toThrow('interrupted');
   expect((await run('b', [])).ran).toEqual(PART_NAMES.slice(PART_NAMES.indexOf('ladder')));
+});
+
+it('one background part runs beside one other part', async () => {
+  const running = new Set<PartName>();
+  const overlaps: PartName[][] = [];
+  const runPart = async (part: PartName): Promise<StepResult[]> => {
+    overlaps.push([...running.add(part)]);
+    await setImmediate();
+    running.delete(part);
+    return [PASSED];
+  };
+  const isBackground = (part: PartName): boolean => part === 'lives' || part === 'mutants';
+  const parts = ['lives', 'mutants', 'ladder', 'faults'];
+  await runParts({ results: new PartResults(folder), commit: 'a', seed: 1, isBackground, runPart }, parts);
+  expect(overlaps).toEqual([['ladder'], ['ladder', 'lives'], ['lives', 'faults'], ['faults', 'mutants']]);
 });
 
 it.each(['nothing', 'constructor', '--help'])("the unknown part '%s' is answered with the list of parts", (name) => {
