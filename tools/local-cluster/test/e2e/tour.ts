@@ -26,7 +26,7 @@ export async function takeTour(times: number): Promise<void> {
   for (let round = 0; round < times; round++) {
     const tour = new Tour(folder, ports);
     try {
-      await tour.take();
+      await tour.take(round === 0);
     } finally {
       await tour.end();
     }
@@ -43,7 +43,7 @@ class Tour {
     private readonly ports: readonly number[],
   ) {}
 
-  async take(): Promise<void> {
+  async take(isFirst: boolean): Promise<void> {
     this.npmStart();
     await this.seen('the commands to try', () => this.output.includes('try in a second terminal'));
     expect(this.table().map(({ name }) => name)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
@@ -64,9 +64,10 @@ class Tour {
         );
       });
       expect(this.output).toContain(`${leader} was killed by SIGKILL`);
-      if (killed.length > 1) continue;
+      // On used data the leader may be a former standby, which is removed once it is replaced.
+      if (!isFirst || killed.length > 1) continue;
       const headline = new RegExp(`Degraded\\. n\\d replaced ${leader}, which is down`);
-      await waitUntil('the headline names the successor', async () => headline.test(await this.type('npx ctl status')));
+      await expect.poll(() => this.type('npx ctl status'), { timeout: 60_000 }).toMatch(headline);
     }
     expect(killed).toHaveLength(2);
     expect(printed[0]).toMatch(/^OK\nhello\nworld\nCLUSTER\n/);
