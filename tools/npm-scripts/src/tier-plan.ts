@@ -36,8 +36,6 @@ const PACKAGES: readonly Step[] = [
 const UNIT = '--project=!e2e';
 const E2E = '--project=e2e';
 const NOT_SLOW = '--tagsFilter=!slow';
-/** Tests of failures provoke process warnings. Listeners still get them, and CI prints them. */
-const NO_WARNINGS = '--execArgv=--no-warnings';
 
 // There are more workers than cores: some unit tests wait for a while, and end-to-end tests wait more than they work.
 const UNIT_AND_E2E = [
@@ -46,7 +44,7 @@ const UNIT_AND_E2E = [
 ];
 const QUICK = [
   ...CHECKS,
-  { ...vitest('unit tests', 'quick', UNIT, NOT_SLOW, NO_WARNINGS, '--maxWorkers=4'), quiet: true },
+  { ...withoutWarnings(vitest('unit tests', 'quick', UNIT, NOT_SLOW, '--maxWorkers=4')), quiet: true },
   { ...vitest('end-to-end tests', 'quick', E2E, NOT_SLOW, '--maxWorkers=5'), quiet: true },
 ];
 export const CI_STEPS: readonly Step[] = [
@@ -84,6 +82,11 @@ function runsAlone(path: string): boolean {
 
 function atSize(size: Size, step: Step): Step {
   return { ...step, env: { ...step.env, TEST_SIZE: size } };
+}
+
+/** Tests of failures provoke process warnings. Listeners still get them, and CI prints them. */
+function withoutWarnings(step: Step): Step {
+  return { ...step, env: { ...step.env, NODE_NO_WARNINGS: '1' } };
 }
 
 /** The words before the first flag are parts of paths. */
