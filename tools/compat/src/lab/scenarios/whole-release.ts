@@ -92,7 +92,7 @@ export const WHOLE_RELEASE_SCENARIOS: readonly Scenario[] = [
       await release.install();
       await release.says(0, /"level":"error".*corp\.example/);
       await release.upgrade(`clusterDomain=${CLUSTER_DOMAINS.other}`);
-      await release.shell('kubectl delete pod --all');
+      await release.shell('kubectl delete pod --all --wait=false');
       await trial.startWriter();
     },
   },
