@@ -103,7 +103,6 @@ export const SCALING_AND_RESTARTS: readonly Scenario[] = [
     async run(trial) {
       const { release } = trial;
       await trial.install();
-      await steps.cutOffFromApi(trial, 1, 10_000);
       await trial.step('no API server for 20 s, and pod 0 is killed', () =>
         release.lab.plane.withoutApiServer(async () => {
           await sleep(5000);
@@ -111,12 +110,11 @@ export const SCALING_AND_RESTARTS: readonly Scenario[] = [
           await sleep(15_000);
         }),
       );
+      await steps.cutOffFromApi(trial, 1, 10_000);
       // After an outage of the API server, kube-proxy may send clients to the address of a deleted pod for a minute.
-      // So no pod is deleted until it has seen a new one.
-      await steps.scale(trial, 4);
-      const address = release.lifeOf(3)?.sandbox?.address ?? '';
+      const address = release.lifeOf(1)?.sandbox?.address ?? '';
       await trial.step('kube-proxy catches up', () =>
-        release.until('the service has pod 3', () => release.lab.network.isEndpoint(address)),
+        release.until('the service has pod 1', () => release.lab.network.isEndpoint(address)),
       );
       await steps.scale(trial, 1);
     },
