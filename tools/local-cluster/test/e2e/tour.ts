@@ -64,9 +64,11 @@ class Tour {
         );
       });
       expect(this.output).toContain(`${leader} was killed by SIGKILL`);
+      if (killed.length > 1) continue;
+      const replaced = `Degraded\\. n\\d replaced ${leader}, which is down`;
       // On used data the leader may be a former standby, which is removed once it is replaced.
-      if (!isFirst || killed.length > 1) continue;
-      const headline = new RegExp(`Degraded\\. n\\d replaced ${leader}, which is down`);
+      const removed = `Healthy\\..*becomes a voter in place of ${leader} .*remove ${leader} `;
+      const headline = new RegExp(isFirst ? replaced : `${replaced}|${removed}`, 's');
       await expect.poll(() => this.type('npx ctl status'), { timeout: 60_000 }).toMatch(headline);
     }
     expect(killed).toHaveLength(2);
