@@ -119,6 +119,16 @@ test.each([
   expect(warn).not.toHaveBeenCalled();
 });
 
+test('a stopping follower that reaches only its leader waits for its proposal', async () => {
+  const { node: leader, members } = await start([1, 2, 3, 4, 5], {});
+  const [follower, ...others] = members.filter(({ node }) => node !== leader);
+  if (follower === undefined) throw new Error('there is no follower');
+  for (const { transport } of others) transport.setPeers([{ id: leader.id, urls: [] }]);
+  const outcomes = Promise.allSettled([follower.node.propose(BODY), follower.node.stop({ handOver: true })]);
+  await vi.advanceTimersByTimeAsync(200);
+  expect(await outcomes).toMatchObject([{ status: 'fulfilled' }, { status: 'fulfilled' }]);
+});
+
 test('a stopping leader warns if a connected voter does not take over', async () => {
   const { node, transport, warn } = await start([1, 2], { drainTimeoutMs: 300 });
   vi.spyOn(transport, 'send').mockReturnValue('sent');

@@ -26,16 +26,15 @@ export class QuorumConnectivity {
   }
 
   /** True once for each time that a connection was made and a quorum of `confState` is connected. */
-  take({ voters, votersOutgoing }: ConfState): boolean {
-    if (!this.#news || voters.length === 0 || !this.#has(voters) || !this.#has(votersOutgoing)) return false;
+  take(confState: ConfState): boolean {
+    if (!this.#news || !hasQuorum(confState, (id) => id === this.self || this.#connected.has(id))) return false;
     this.#news = false;
     return true;
   }
+}
 
-  #has(voters: readonly number[]): boolean {
-    if (voters.length === 0) return true;
-    let count = 0;
-    for (const id of voters) if (id === this.self || this.#connected.has(id)) count += 1;
-    return 2 * count > voters.length;
-  }
+/** A joint configuration needs a majority of both sets of voters. */
+export function hasQuorum({ voters, votersOutgoing }: ConfState, counts: (id: number) => boolean): boolean {
+  const hasMajority = (ids: readonly number[]): boolean => 2 * ids.filter(counts).length > ids.length;
+  return hasMajority(voters) && (votersOutgoing.length === 0 || hasMajority(votersOutgoing));
 }

@@ -19,6 +19,7 @@ import type { Waiter } from '../requests/timer-wheel.js';
 import { paced } from '../snapshots/throttled-chunks.js';
 import { NodeCore } from './node-core.js';
 import type { ConfChanged, LeaderChange, NodeEffects } from './node-effects.js';
+import { hasQuorum } from './quorum-connectivity.js';
 import { prepareStart, type StartState } from './start-state.js';
 import type { RaftNodeStatus } from './status.js';
 import { Ticker } from './ticker.js';
@@ -454,11 +455,11 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     });
   }
 
-  /** The voters that are still connected are no quorum. */
+  /** This member is connected neither to another member that leads, nor to a quorum. */
   #isCutOff(): boolean {
-    const { voters } = this.confState;
-    const lost = voters.filter((id) => id !== this.id && this.#deps.transport.peerStatus(id)?.connected === false);
-    return 2 * lost.length >= voters.length;
+    const reaches = (id: number): boolean => id === this.id || this.#deps.transport.peerStatus(id)?.connected !== false;
+    const followsLeader = this.leader !== 0 && this.leader !== this.id && reaches(this.leader);
+    return !followsLeader && !hasQuorum(this.confState, reaches);
   }
 
   /** `isCutOff` ends the wait early: without a quorum, nothing more commits. */
