@@ -64,6 +64,11 @@ export type PartName = keyof typeof PARTS;
 
 export const PART_NAMES = Object.keys(PARTS) as readonly PartName[];
 
+/** The parts of the chart fail if writes pause for two seconds. */
+export function needsIdleMachine(part: PartName): boolean {
+  return part.startsWith('chart');
+}
+
 export function isPartName(name: string): name is PartName {
   return Object.hasOwn(PARTS, name);
 }

@@ -1,5 +1,5 @@
 // A run of the long tier, part by part. It continues after a part that fails, and resumes an earlier run.
-import { describeParts, isPartName, PART_NAMES, type PartName } from './long-parts.js';
+import { describeParts, isPartName, needsIdleMachine, PART_NAMES, type PartName } from './long-parts.js';
 import type { PartResult, PartResults } from './part-results.js';
 import type { StepResult } from './tier-step.js';
 import { total } from './tier-summary.js';
@@ -28,8 +28,10 @@ export async function runParts(run: LongRun, args: readonly string[]): Promise<P
   const parts = named.length > 0 ? named : PART_NAMES;
   // All at once, so that the run resumes with the rest if it is interrupted.
   if (args.length > 0) for (const part of parts) run.results.delete(part);
-  const queues = [parts.filter((part) => !run.isBackground(part)), parts.filter(run.isBackground)];
-  return (await Promise.all(queues.map((queue) => runInOrder(run, queue)))).flat();
+  const shared = parts.filter((part) => !needsIdleMachine(part));
+  const queues = [shared.filter(run.isBackground), shared.filter((part) => !run.isBackground(part))];
+  const results = await Promise.all(queues.map((queue) => runInOrder(run, queue)));
+  return [...results.flat(), ...(await runInOrder(run, parts.filter(needsIdleMachine)))];
 }
 
 async function runInOrder(run: LongRun, parts: readonly PartName[]): Promise<PartResult[]> {

@@ -30,7 +30,7 @@ async function run(commit: string, args: string[], faults: { [P in PartName]?: P
 
 it('a run continues after a failure, and the next repeats only the failed and incomplete parts', async () => {
   const first = await run('a', [], { install: { ok: false }, faults: { unexpectedSkips: ['power cuts'] } });
-  expect(first.ran).toEqual(PART_NAMES);
+  expect(first.ran.toSorted()).toEqual(PART_NAMES.toSorted());
   const second = await run('b', []);
   expect(second.ran).toEqual(['install', 'faults']);
   expect(second.results[0]).toMatchObject({ outcome: 'passed', commit: 'a', passed: 4, minutes: 1.5 });
@@ -42,12 +42,13 @@ it('a named part runs although it has passed', async () => {
 });
 
 it('a fresh run that was interrupted resumes without older results', async () => {
-  await run('a', []);
+  const { ran: all } = await run('a', []);
   await expect(run('b', ['--fresh'], { ladder: new Error('interrupted') })).rejects.toThrow('interrupted');
-  expect((await run('b', [])).ran).toEqual(PART_NAMES.slice(PART_NAMES.indexOf('ladder')));
+  expect((await run('b', [])).ran).toEqual(all.slice(all.indexOf('ladder')));
 });
 
-it('one background part runs beside one other part', async () => {
+/** The parts that are running at the start of each part. */
+async function overlapsOf(parts: PartName[]): Promise<PartName[][]> {
   const running = new Set<PartName>();
   const overlaps: PartName[][] = [];
   const runPart = async (part: PartName): Promise<StepResult[]> => {
@@ -57,9 +58,17 @@ it('one background part runs beside one other part', async () => {
     return [PASSED];
   };
   const isBackground = (part: PartName): boolean => part === 'lives' || part === 'mutants';
-  const parts = ['lives', 'mutants', 'ladder', 'faults'];
   await runParts({ results: new PartResults(folder), commit: 'a', seed: 1, isBackground, runPart }, parts);
-  expect(overlaps).toEqual([['ladder'], ['ladder', 'lives'], ['lives', 'faults'], ['faults', 'mutants']]);
+  return overlaps;
+}
+
+it('the parts of the chart wait for the background parts', async () => {
+  expect(await overlapsOf(['chart-a', 'lives', 'mutants'])).toEqual([['lives'], ['mutants'], ['chart-a']]);
+});
+
+it('one background part runs beside one other part', async () => {
+  const overlaps = await overlapsOf(['lives', 'mutants', 'ladder', 'faults']);
+  expect(overlaps).toEqual([['lives'], ['lives', 'ladder'], ['ladder', 'mutants'], ['mutants', 'faults']]);
 });
 
 it.each(['nothing', 'constructor', '--help'])("the unknown part '%s' is answered with the list of parts", (name) => {
