@@ -24,6 +24,9 @@ async function carryOut(lab: Lab, { name, run, mostVoters }: Scenario): Promise<
   await trial.release.discard();
 }
 
+// Process 1 ignores the signal that interrupts its parent.
+process.once('disconnect', () => process.exit(1));
+
 const order = JSON.parse(process.argv[2] as string) as LabOrder;
 const lab = await startLab(order);
 const scenarios = order.scenarios.map(scenarioOf);
