@@ -39,14 +39,23 @@ export class Trial {
     await this.startWriter();
   }
 
-  /** Waits for the pods first. The writer goes through the clients' service, and also trusts `extraCa`. */
-  async startWriter(extraCa = ''): Promise<void> {
+  /** Waits for the pods first. The writer goes through the clients' service or one pod, and also trusts `extraCa`. */
+  async startWriter(extraCa = '', ordinal?: number): Promise<void> {
     const { release } = this;
     await release.rolledOut();
     const ca = (await release.secret('understudy-tls', 'ca.crt')) + extraCa;
     const password = await release.secret('understudy-root', 'password');
-    this.writer.start(release.endpoint(), { ca, password });
+    this.writer.start(release.endpoint(ordinal), { ca, password });
     await this.#nextWrite();
+  }
+
+  /** While `during` runs, the writer bypasses the service. */
+  async writingToPod(ordinal: number, during: () => Promise<unknown>): Promise<void> {
+    await this.writer.stop();
+    await this.startWriter('', ordinal);
+    await during();
+    await this.writer.stop();
+    await this.startWriter();
   }
 
   /** Adds a measurement to the outcome. */

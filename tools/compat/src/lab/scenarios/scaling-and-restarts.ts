@@ -2,9 +2,27 @@
 import { strict as assert } from 'node:assert';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RESOLVERS } from '../network.js';
+import { seconds } from '../outcome.js';
 import * as steps from '../steps.js';
 import type { Trial } from '../trial.js';
 import type { Scenario } from './scenario.js';
+
+/** After an outage of the API server, kube-proxy may send clients to the address of a deleted pod for a minute. */
+async function replaceWhileServiceLags(trial: Trial): Promise<void> {
+  const { release } = trial;
+  const { network } = release.lab;
+  const address = (): string => release.lifeOf(1)?.sandbox?.address ?? '';
+  const recordLag = async (former: string): Promise<void> => {
+    await release.until('pod 1 is gone', () => address() !== former);
+    const goneMs = Date.now();
+    await release.until('the service drops the deleted pod', async () => !(await network.isEndpoint(former)));
+    trial.record(`the service kept the address of the deleted pod for ${seconds(Date.now() - goneMs)}`);
+  };
+  await Promise.all([recordLag(address()), steps.cutOffFromApi(trial, 1, 10_000)]);
+  await trial.step('kube-proxy catches up', () =>
+    release.until('the service has pod 1', () => network.isEndpoint(address())),
+  );
+}
 
 async function upAndDown(trial: Trial, whenScaled: string): Promise<void> {
   await trial.install('replicas=1', `persistence.whenScaled=${whenScaled}`);
@@ -103,6 +121,7 @@ export const SCALING_AND_RESTARTS: readonly Scenario[] = [
     async run(trial) {
       const { release } = trial;
       await trial.install();
+      await steps.cutOffFromApi(trial, 1, 10_000);
       await trial.step('no API server for 20 s, and pod 0 is killed', () =>
         release.lab.plane.withoutApiServer(async () => {
           await sleep(5000);
@@ -110,12 +129,7 @@ export const SCALING_AND_RESTARTS: readonly Scenario[] = [
           await sleep(15_000);
         }),
       );
-      await steps.cutOffFromApi(trial, 1, 10_000);
-      // After an outage of the API server, kube-proxy may send clients to the address of a deleted pod for a minute.
-      const address = release.lifeOf(1)?.sandbox?.address ?? '';
-      await trial.step('kube-proxy catches up', () =>
-        release.until('the service has pod 1', () => release.lab.network.isEndpoint(address)),
-      );
+      await trial.writingToPod(2, () => replaceWhileServiceLags(trial));
       await steps.scale(trial, 1);
     },
   },
