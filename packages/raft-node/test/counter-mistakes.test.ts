@@ -81,6 +81,7 @@ test('a lost member is replaced by one that joins, which must not bootstrap or l
 
   const joined = await start(4, listed, true);
   await replace((await leaderOf(...survivors)).node, 2, 4, AbortSignal.timeout(20_000));
+  await until(() => joined.node.confState.voters.includes(4));
   expect(await joined.add(1)).toBe(6);
   expect(joined.node.confState.voters).toEqual(listed);
 

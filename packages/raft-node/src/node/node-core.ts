@@ -138,8 +138,8 @@ export class NodeCore<Result, Local> {
       done(this.#refusal, undefined);
       return null;
     }
-    if (this.#isRemoved()) {
-      done(new RaftNodeError('not-member', 'this member was removed, and would not see it applied'), undefined);
+    if (this.#isOutsideConfiguration()) {
+      done(new RaftNodeError('not-member', 'this member was removed, or has not applied its addition yet'), undefined);
       return null;
     }
     this.#wake();
@@ -401,7 +401,7 @@ export class NodeCore<Result, Local> {
     if (voters.length === 1 && voters[0] === this.#options.id && votersOutgoing.length === 0) raw.campaign();
   }
 
-  #isRemoved(): boolean {
+  #isOutsideConfiguration(): boolean {
     const { confState } = this;
     return confState.voters.length > 0 && !isMember(confState, this.#options.id);
   }
