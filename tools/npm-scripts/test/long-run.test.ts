@@ -30,7 +30,8 @@ async function run(commit: string, args: string[], faults: { [P in PartName]?: P
 
 it('a run continues after a failure, and the next repeats only the failed and incomplete parts', async () => {
   const first = await run('a', [], { install: { ok: false }, faults: { unexpectedSkips: ['power cuts'] } });
-  expect(first.ran.toSorted()).toEqual(PART_NAMES.toSorted());
+  const last = ['chart', 'chart-a', 'chart-b', 'chart-memory'];
+  expect(first.ran).toEqual([...PART_NAMES.filter((part) => !last.includes(part)), ...last]);
   const second = await run('b', []);
   expect(second.ran).toEqual(['install', 'faults']);
   expect(second.results[0]).toMatchObject({ outcome: 'passed', commit: 'a', passed: 4, minutes: 1.5 });
