@@ -94,7 +94,7 @@ const KINDS = {
     'has a new address that the cluster has not recorded yet',
     'Start the members with --join and their present addresses. Each updates its record once there is a leader.',
   ],
-  'other-cluster': ['critical', 'shares its StatefulSet with another cluster', ''],
+  'other-cluster': ['critical', 'is in one of several separate clusters', ''],
   'voters-scaled-away': ['critical', 'has no quorum', ''],
   'low-memory': ['warning', 'will run out of memory if the state grows', ''],
   unfit: ['warning', 'is unfit to vote', ''],

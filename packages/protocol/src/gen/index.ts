@@ -157,6 +157,7 @@ export {
   PolicySetting,
   PolicyGetRequest,
   PolicyGetResponse,
+  SharedFlags,
   PolicySetRequest,
   PolicySetResponse,
   AddMemberRequest,

@@ -2998,6 +2998,8 @@ export interface PolicyGetResponse {
   /** counts the changes */
   version: number;
   settings: PolicySetting[];
+  /** absent from earlier releases */
+  sharedFlags?: SharedFlags | undefined;
 }
 
 export function sizePolicyGetResponse(m: PolicyGetResponse): number {
@@ -3005,6 +3007,7 @@ export function sizePolicyGetResponse(m: PolicyGetResponse): number {
   if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
   if (m.version !== 0) n += 1 + sizeOfUint64(m.version);
   for (const item of m.settings) n += 1 + sizeOfLength(sizePolicySetting(item));
+  if (m.sharedFlags !== undefined) n += 1 + sizeOfLength(sizeSharedFlags(m.sharedFlags));
   return n;
 }
 
@@ -3023,12 +3026,18 @@ export function writePolicyGetResponse(m: PolicyGetResponse, w: WireWriter): voi
     w.varint32(sizePolicySetting(item));
     writePolicySetting(item, w);
   }
+  if (m.sharedFlags !== undefined) {
+    w.byte(34);
+    w.varint32(sizeSharedFlags(m.sharedFlags));
+    writeSharedFlags(m.sharedFlags, w);
+  }
 }
 
 export function readPolicyGetResponse(r: WireReader, end: number): PolicyGetResponse {
   let header: ResponseHeader | undefined = undefined;
   let version: number = 0;
   const settings: PolicySetting[] = [];
+  let sharedFlags: SharedFlags | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3042,12 +3051,15 @@ export function readPolicyGetResponse(r: WireReader, end: number): PolicyGetResp
       case 26:
         settings.push(readPolicySetting(r, r.nested(end)));
         break;
+      case 34:
+        sharedFlags = readSharedFlags(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.PolicyGetResponse', PolicyGetResponse.fields);
     }
   }
 
-  return { header, version, settings };
+  return { header, version, settings, sharedFlags };
 }
 
 export const PolicyGetResponse: MessageType<PolicyGetResponse> = {
@@ -3059,9 +3071,18 @@ export const PolicyGetResponse: MessageType<PolicyGetResponse> = {
       repeated: true,
       messageType: () => PolicySetting,
     }),
+    describeField(4, 'shared_flags', 'sharedFlags', 'sharedFlags', 'message', {
+      oneof: '_shared_flags',
+      messageType: () => SharedFlags,
+    }),
   ],
   create(init?: Partial<PolicyGetResponse>): PolicyGetResponse {
-    return { header: init?.header, version: init?.version ?? 0, settings: init?.settings ?? [] };
+    return {
+      header: init?.header,
+      version: init?.version ?? 0,
+      settings: init?.settings ?? [],
+      sharedFlags: init?.sharedFlags,
+    };
   },
   sizeOf: sizePolicyGetResponse,
   encode(m: PolicyGetResponse): Uint8Array {
@@ -3077,6 +3098,80 @@ export const PolicyGetResponse: MessageType<PolicyGetResponse> = {
   decode(bytes: Uint8Array): PolicyGetResponse {
     const r = new WireReader(bytes);
     return readPolicyGetResponse(r, r.end);
+  },
+};
+
+/** The flags that the leader was given, and that should be equal on all machines. */
+export interface SharedFlags {
+  /** names without dashes, and values as on a command line */
+  items: PolicyField[];
+  /** the names of those that refer to files or secrets */
+  withheld: string[];
+}
+
+export function sizeSharedFlags(m: SharedFlags): number {
+  let n = 0;
+  for (const item of m.items) n += 1 + sizeOfLength(sizePolicyField(item));
+  for (const item of m.withheld) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeSharedFlags(m: SharedFlags, w: WireWriter): void {
+  for (const item of m.items) {
+    w.byte(10);
+    w.varint32(sizePolicyField(item));
+    writePolicyField(item, w);
+  }
+  for (const item of m.withheld) {
+    w.byte(18);
+    w.string(item);
+  }
+}
+
+export function readSharedFlags(r: WireReader, end: number): SharedFlags {
+  const items: PolicyField[] = [];
+  const withheld: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        items.push(readPolicyField(r, r.nested(end)));
+        break;
+      case 18:
+        withheld.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.SharedFlags', SharedFlags.fields);
+    }
+  }
+
+  return { items, withheld };
+}
+
+export const SharedFlags: MessageType<SharedFlags> = {
+  typeName: 'understudy.v1.SharedFlags',
+  fields: [
+    describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => PolicyField }),
+    describeField(2, 'withheld', 'withheld', 'withheld', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<SharedFlags>): SharedFlags {
+    return { items: init?.items ?? [], withheld: init?.withheld ?? [] };
+  },
+  sizeOf: sizeSharedFlags,
+  encode(m: SharedFlags): Uint8Array {
+    const w = beginMessage(sizeSharedFlags(m));
+    writeSharedFlags(m, w);
+    return w.take();
+  },
+  write: writeSharedFlags,
+  encodeInto(m: SharedFlags, w: WireWriter): void {
+    w.reserve(sizeSharedFlags(m));
+    writeSharedFlags(m, w);
+  },
+  decode(bytes: Uint8Array): SharedFlags {
+    const r = new WireReader(bytes);
+    return readSharedFlags(r, r.end);
   },
 };
 
@@ -11187,6 +11282,7 @@ export interface InspectedProfile {
   requiresClientCertificates: boolean;
   issuesTokens: boolean;
   certificateFault: string;
+  compacts?: boolean | undefined;
 }
 
 export function sizeInspectedProfile(m: InspectedProfile): number {
@@ -11204,6 +11300,7 @@ export function sizeInspectedProfile(m: InspectedProfile): number {
   if (m.requiresClientCertificates) n += 2;
   if (m.issuesTokens) n += 2;
   if (m.certificateFault !== '') n += 1 + sizeOfString(m.certificateFault);
+  if (m.compacts !== undefined) n += 2;
   return n;
 }
 
@@ -11260,6 +11357,10 @@ export function writeInspectedProfile(m: InspectedProfile, w: WireWriter): void 
     w.byte(106);
     w.string(m.certificateFault);
   }
+  if (m.compacts !== undefined) {
+    w.byte(112);
+    w.bool(m.compacts);
+  }
 }
 
 export function readInspectedProfile(r: WireReader, end: number): InspectedProfile {
@@ -11276,6 +11377,7 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
   let requiresClientCertificates: boolean = false;
   let issuesTokens: boolean = false;
   let certificateFault: string = '';
+  let compacts: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -11319,6 +11421,9 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
       case 106:
         certificateFault = r.string(end);
         break;
+      case 112:
+        compacts = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.InspectedProfile', InspectedProfile.fields);
     }
@@ -11338,6 +11443,7 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
     requiresClientCertificates,
     issuesTokens,
     certificateFault,
+    compacts,
   };
 }
 
@@ -11363,6 +11469,7 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
     ),
     describeField(12, 'issues_tokens', 'issuesTokens', 'issuesTokens', 'bool'),
     describeField(13, 'certificate_fault', 'certificateFault', 'certificateFault', 'string'),
+    describeField(14, 'compacts', 'compacts', 'compacts', 'bool', { oneof: '_compacts' }),
   ],
   create(init?: Partial<InspectedProfile>): InspectedProfile {
     return {
@@ -11379,6 +11486,7 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
       requiresClientCertificates: init?.requiresClientCertificates ?? false,
       issuesTokens: init?.issuesTokens ?? false,
       certificateFault: init?.certificateFault ?? '',
+      compacts: init?.compacts,
     };
   },
   sizeOf: sizeInspectedProfile,
