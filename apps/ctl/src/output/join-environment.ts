@@ -1,7 +1,7 @@
 // The environment with which a member that was just added is started. A shell, systemd and `docker --env-file` read
 // these lines, so they have nothing but assignments, and no value can end its quotes.
 import { isIP } from 'node:net';
-import type { Member, MemberAddResponse } from '@understudy/protocol';
+import type { Member, MemberAddResponse, PolicyField } from '@understudy/protocol';
 import { hostOf, isLocalOnly, portOf } from '../member-urls.js';
 import { hexId } from './byte-text.js';
 import { visible } from './visible-text.js';
@@ -13,13 +13,18 @@ export interface Newcomer {
   readonly name: string;
   /** None: as those of the other members. */
   readonly clientUrls?: readonly string[];
+  /** The flags that it shares with the other machines. */
+  readonly flags?: readonly PolicyField[];
 }
 
 /**
- * etcdctl's four lines, and where to listen for clients. The server listens for members at the URLs that it advertises,
- * and publishes the client URLs that other machines can use.
+ * etcdctl's four lines, where to listen for clients, and the shared flags. The server listens for members at the URLs
+ * that it advertises, and publishes the client URLs that other machines can use.
  */
-export function joinEnvironment({ name, clientUrls = [] }: Newcomer, { member, members }: MemberAddResponse): string[] {
+export function joinEnvironment(
+  { name, clientUrls = [], flags = [] }: Newcomer,
+  { member, members }: MemberAddResponse,
+): string[] {
   const own = member?.peerUrls ?? [];
   const others = members.filter(({ id }) => id !== member?.id);
   const names = [name, ...others.map((other) => other.name)];
@@ -38,6 +43,7 @@ export function joinEnvironment({ name, clientUrls = [] }: Newcomer, { member, m
     INITIAL_CLUSTER_STATE: 'existing',
     LISTEN_CLIENT_URLS: [...new Set(served.flatMap(listenedFor))].join(','),
     ...(clientUrls.length > 0 ? { ADVERTISE_CLIENT_URLS: clientUrls.join(',') } : {}),
+    ...Object.fromEntries(flags.map((flag) => [flag.name.toUpperCase().replace(/\W/g, '_'), visible(flag.value)])),
   }).map(([variable, value]) => `UNDERSTUDY_${variable}=${shellWord(value)}`);
 }
 

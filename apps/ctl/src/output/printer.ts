@@ -15,6 +15,7 @@ import type {
   MemberRemoveResponse,
   MemberUpdateResponse,
   MoveLeaderResponse,
+  PolicyField,
   PutResponse,
   RangeResponse,
   ResponseHeader,
@@ -75,7 +76,12 @@ export interface Printer {
   leaseKeepAlive(answer: LeaseKeepAliveResponse): void;
   leaseTimeToLive(answer: LeaseTimeToLiveResponse, withKeys: boolean): void;
   leases(answer: LeaseLeasesResponse): void;
-  memberAdd(name: string, answer: MemberAddResponse, clientUrls?: readonly string[]): void;
+  memberAdd(
+    name: string,
+    answer: MemberAddResponse,
+    clientUrls?: readonly string[],
+    flags?: readonly PolicyField[],
+  ): void;
   memberRemove(id: number, answer: MemberRemoveResponse): void;
   memberUpdate(id: number, answer: MemberUpdateResponse): void;
   memberPromote(id: number, answer: MemberPromoteResponse): void;

@@ -21,6 +21,7 @@ import { podOptions } from './pod-options.js';
 import type { PublicConfig } from './public-config.js';
 import { checkRootFlags, initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
+import { type SharedValues, sharedValuesOf } from './shared-flags.js';
 import { srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
 import { tracingFlags } from './tracing.js';
@@ -30,6 +31,8 @@ import { urlFlags, urlsOf } from './url-flags.js';
 export interface Config extends Required<PublicConfig>, FlagSettings {
   /** Set for a copy of an app. Copies settle conflicts between their clusters while they run, and not at their start. */
   readonly embedded?: { readonly autoRecover: boolean } | undefined;
+  /** Missing in a configuration that a program has built by hand. */
+  readonly sharedValues?: SharedValues;
 }
 
 /** Fills in what a program's configuration omits. It is called where one enters the package. */
@@ -108,6 +111,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     join,
     catchUpEntries,
     earlyFailover: false,
+    sharedValues: sharedValuesOf(given),
     initialCluster: initialCluster(options, { name, advertisePeerUrls, advertiseClientUrls, join, discovered, role }),
     discovery: discoveryFlags(options, warn),
     srv: srvFlags(options),

@@ -9,6 +9,7 @@ import { readText, writeDurably } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../config/config.js';
 import { parseBoolean } from '../config/flags/flag.js';
+import { sharedStorageValues } from '../config/shared-flags.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { RecordReading, RecordStore } from './cluster-record.js';
 
@@ -45,7 +46,7 @@ export class StorageDefaults {
     this.#areInUse = saved ?? (await this.#decide(config, isBootstrap));
     if (!this.#areInUse) return config;
     if (!before) logger.info(defaults, 'this store uses the storage defaults of its StatefulSet');
-    return { ...config, ...defaults };
+    return { ...config, ...defaults, sharedValues: { ...config.sharedValues, ...sharedStorageValues(defaults) } };
   }
 
   async #decide(config: Config, isBootstrap: boolean): Promise<boolean | undefined> {

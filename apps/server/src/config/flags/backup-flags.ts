@@ -10,6 +10,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'url',
       own: true,
       indirect: true,
+      shared: 'name',
       help: 'where backups go: file:///DIRECTORY, or s3://BUCKET/PREFIX with the parameters endpoint, region, path-style and timeout',
     },
     {
@@ -20,6 +21,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       range: INTERVAL_RANGE_MS,
       default: 10_000,
       indirect: true,
+      shared: 'value',
       help: 'how often the changes are uploaded',
     },
     {
@@ -30,6 +32,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       range: [1000, Number.MAX_SAFE_INTEGER],
       default: 12 * 3_600_000,
       indirect: true,
+      shared: 'value',
       help: 'how often a full backup is made',
     },
     {
@@ -40,6 +43,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       range: [1000, Number.MAX_SAFE_INTEGER],
       default: 168 * 3_600_000,
       indirect: true,
+      shared: 'value',
       help: 'how long each state can be restored; the last good chain is never deleted',
     },
     {
@@ -48,6 +52,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'file',
       own: true,
       indirect: true,
+      shared: 'name',
       help: 'encryption keys, 64 hexadecimal digits per line: the first encrypts backups, and all can decrypt',
     },
     {

@@ -15,6 +15,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       range: [1024, MAX_REQUEST_BYTES],
       default: 1.5 * 1024 ** 2,
       lenient: {},
+      shared: 'value',
       help: 'maximum request size, up to 10 MiB',
     },
     {
@@ -22,6 +23,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'count',
       default: 128,
+      shared: 'value',
       help: 'maximum number of operations in a transaction',
     },
     {
@@ -31,6 +33,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       range: [1, 2 ** 32 - 1],
       default: 10_000,
       lenient: { zero: 'max' },
+      shared: 'value',
       help: 'maximum number of concurrent calls and streams per gRPC connection',
     },
     {
@@ -41,6 +44,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       default: 5000,
       lenient: {},
       indirect: true,
+      shared: 'value',
       help: 'minimum interval between pings from a gRPC client with active calls; a client that pings more often is disconnected',
     },
     {
@@ -51,6 +55,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       default: 7_200_000,
       lenient: {},
       indirect: true,
+      shared: 'value',
       help: 'idle time after which a gRPC client is pinged; 0 disables pings',
     },
     {
@@ -61,6 +66,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       default: 20_000,
       lenient: {},
       indirect: true,
+      shared: 'value',
       help: 'how long a gRPC client has to answer a ping before it is disconnected; 0 disables pings',
     },
     {
@@ -71,6 +77,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       default: 600_000,
       lenient: { zero: 'default' },
       indirect: true,
+      shared: 'value',
       help: 'how often a watch that asked for progress gets a notification while nothing changes; also --experimental-watch-progress-notify-interval',
     },
     {

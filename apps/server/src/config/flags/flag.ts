@@ -32,6 +32,11 @@ export interface Flag {
   readonly flagOnly?: true;
   /** etcd has no such flag, so a variable `ETCD_<NAME>` belongs to another program. */
   readonly own?: true;
+  /**
+   * The flag should be equal on all machines, and `member add` prints its `value`. It prints only the `name` of a flag
+   * that may hold a secret, or that depends on a file.
+   */
+  readonly shared?: 'value' | 'name';
 }
 
 /**

@@ -30,6 +30,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
+      shared: 'name',
       help: 'shared secret of at least 16 bytes, or a list of them during a rotation; a standby needs one of the leader\'s, a verified peer certificate or "understudyctl standby approve" to become a member',
     },
     {
@@ -91,6 +92,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'role',
       choices: ['join', 'voter'],
       default: 'join',
+      shared: 'value',
       help: 'how "member add" adds a voter: "join" as a learner that is promoted once in sync, or "voter" immediately, as in etcd',
     },
     {
@@ -100,6 +102,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'who',
       choices: ['leader', 'voter'],
       default: 'voter',
+      shared: 'value',
       help: 'which member sends snapshots to learners: "voter" for an in-sync voter, with the leader as fallback, or "leader". The current leader\'s value applies',
     },
     {
@@ -109,6 +112,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'bytes',
       range: [64 * 1024, 2 ** 40],
       default: 256 * 1024 ** 2,
+      shared: 'value',
       help: "total catch-up bandwidth for all learners; throttled further if it would slow writes, unless a voter is unreachable. The current leader's value applies",
     },
     {
@@ -125,6 +129,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       default: true,
+      shared: 'value',
       help: 'refuse membership changes that could lose the quorum',
     },
   ],

@@ -17,6 +17,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
+      shared: 'name',
       help: 'CA certificates, PEM; clients must present a certificate signed by one of them',
     },
     {
@@ -25,6 +26,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
+      shared: 'name',
       help: 'authenticate clients by the common name (CN) of their certificate',
     },
     {
@@ -192,6 +194,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'bool',
       own: true,
       default: false,
+      shared: 'name',
       help: 'never serve clients without authentication: if it is disabled, give root the password of --initial-root-password-file and enable it; refuse "auth disable"',
     },
     {
@@ -208,6 +211,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'kind',
       default: 'simple',
       indirect: true,
+      shared: 'name',
       help: 'authentication token type: "simple", or "jwt,sign-method=RS256,pub-key=file,priv-key=file,ttl=5m"',
     },
     {
@@ -218,6 +222,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       default: 300,
       lenient: { zero: 'default' },
       indirect: true,
+      shared: 'value',
       help: 'how long a simple token is valid after its last use',
     },
     {
@@ -228,6 +233,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       default: 10,
       // The nearest cost would make passwords easy to guess, or let one login take a minute.
       lenient: { beyond: 'default' },
+      shared: 'value',
       help: 'cost of hashing new passwords, 4 to 20; each step doubles the time. Hashes use scrypt, and take less time than bcrypt at the same cost',
     },
   ],

@@ -10,6 +10,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       value: 'ms',
       range: [1, 10_000],
       default: 100,
+      shared: 'value',
       help: 'time between leader heartbeats',
     },
     {
@@ -19,6 +20,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       range: [50, 50_000],
       default: 1000,
       lenient: {},
+      shared: 'value',
       help: 'time without leader contact before a member starts an election; at least 5 heartbeats',
     },
     {
@@ -28,6 +30,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       range: [1, 10_000_000],
       default: 10_000,
       lenient: { zero: 'default' },
+      shared: 'value',
       help: 'number of applied entries between log compactions',
     },
     {
@@ -38,6 +41,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       default: 5000,
       lenient: { zero: 'default' },
       indirect: true,
+      shared: 'value',
       help: 'number of entries kept after a log compaction so that slow members can catch up',
     },
     {
@@ -55,6 +59,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       value: 'bytes',
       default: 2048 * 1024 ** 2,
       indirect: true,
+      shared: 'value',
       help: 'size of the state at which writes are refused; 0 for the default, -1 for none',
     },
     {
@@ -64,6 +69,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       choices: ['periodic', 'revision'],
       default: 'periodic',
       indirect: true,
+      shared: 'value',
       help: '"periodic" or "revision": what --auto-compaction-retention counts',
     },
     {
@@ -72,6 +78,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       value: 'length',
       default: '0',
       indirect: true,
+      shared: 'value',
       help: 'history kept by automatic compaction: hours or a duration, or revisions; 0 turns it off',
     },
     {
@@ -129,6 +136,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       default: 0,
       lenient: {},
       indirect: true,
+      shared: 'value',
       help: 'how often the leader compares the hashes of all members; a difference raises the alarm CORRUPT; 0 for never; also --experimental-corrupt-check-time',
     },
     {
@@ -137,6 +145,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
+      shared: 'value',
       help: 'the leader compares the hashes of all members after each compaction; also --feature-gates=CompactHashCheck=true',
     },
     {
@@ -147,6 +156,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       default: 60_000,
       lenient: {},
       indirect: true,
+      shared: 'value',
       help: 'how often the leader checks for a new compaction, with --compact-hash-check-enabled',
     },
   ],

@@ -11,6 +11,7 @@ export const UPGRADE_FLAGS: FlagGroup = {
       value: 'duration',
       own: true,
       default: 3_600_000,
+      shared: 'value',
       help: 'how long all members must run a new release before the cluster version is raised; after that, a downgrade is not possible',
     },
     {
