@@ -1,5 +1,6 @@
 import {
   AuthService,
+  ClusterService,
   ElectionService,
   KVService,
   LockService,
@@ -103,4 +104,12 @@ it('a list counts while it runs, and once after it has ended', () => {
   expect(clients.heaviest(performance.now())).toMatchObject([{ calls: 0, busyUs: 2e6 }]);
   calls.unaryEnded(range, request, call, 0);
   expect(clients.heaviest(performance.now())).toMatchObject([{ calls: 1, busyUs: 2e6 }]);
+});
+
+it('polls of the members and the status make no heavy client, but are logged if slow', () => {
+  took(400, ClusterService.methods.memberList, 'standby:1');
+  took(1, MaintenanceService.methods.status, 'supervisor:1');
+  took(1, put, 'app:1');
+  expect(clients.heaviest(performance.now())).toMatchObject([{ address: 'app:1' }]);
+  expect(lines).toMatchObject([{ client: 'standby:1' }]);
 });

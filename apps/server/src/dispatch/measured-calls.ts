@@ -22,12 +22,15 @@ const { range, rangeStream, put, deleteRange, txn } = KVService.methods;
 const { leaseGrant, leaseRevoke, leaseTimeToLive, leaseLeases } = LeaseService.methods;
 const { proclaim, leader, resign } = ElectionService.methods;
 
+/** Machines and their supervisors poll these, so they would be the heaviest clients of every idle cluster. */
+const POLLS: ReadonlySet<object> = new Set([ClusterService.methods.memberList, MaintenanceService.methods.status]);
+
 /** The others wait by design, as Lock and Defragment do, or are operators' commands. */
 const MEASURED: ReadonlySet<object> = new Set([
   ...[range, put, deleteRange, txn],
   ...[leaseGrant, leaseRevoke, leaseTimeToLive, leaseLeases],
   ...[proclaim, leader, resign, LockService.methods.unlock],
-  ...[ClusterService.methods.memberList, MaintenanceService.methods.status],
+  ...POLLS,
   ...Object.values(AuthService.methods),
 ]);
 
@@ -99,7 +102,7 @@ export class MeasuredCalls implements RpcTarget {
     const client = call.client ?? 'unknown';
     const user = call.identity?.user ?? '';
     const requestBytes = call.raw?.length ?? method.input.sizeOf(request);
-    this.#metrics.clients.record(client, user, requestBytes + responseBytes, durationMs, nowMs);
+    if (!POLLS.has(method)) this.#metrics.clients.record(client, user, requestBytes + responseBytes, durationMs, nowMs);
     if (durationMs <= this.#slowReadMs || (durationMs <= this.#slowMs && !readsKeys(method, request))) return;
     this.#metrics.counts.slowCalls += 1;
     this.#log.log({ client, user, method, request, requestBytes, responseBytes, durationMs }, nowMs);
