@@ -18,6 +18,7 @@ import {
   LadderService,
   MemberViewResponse,
 } from '@understudy/protocol';
+import { hasSlowDisk } from '@understudy/protocol/internal';
 import { memberEndpoints } from './client-endpoints.js';
 import { describeError } from './exit-code.js';
 import { clientFor, type GlobalFlags } from './global-flags.js';
@@ -104,6 +105,7 @@ function stateOf(clusterId: number, members: readonly SurveyedMember[]): Cluster
             isVoter: member.role === 'voter',
             answers: view !== undefined,
             logEnd: view?.logEnd,
+            hasSlowDisk: hasSlowDisk(view?.problems, member.id),
           })),
         ),
   });

@@ -19,6 +19,21 @@ it('a running sync counts, and old ones do not', () => {
   expect(disk.recentSyncMs(0)).toBeUndefined();
 });
 
+it('a disk is slow after two slow syncs or a very slow one, until a quick one or a long pause', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const disk = new DiskTimings();
+  const after = (syncMs: number): number | undefined => {
+    disk.walSynced(syncMs, 1);
+    return disk.slowSyncMs();
+  };
+  expect([700, 600, 2, 1500].map(after)).toEqual([undefined, 600, undefined, 1500]);
+  vi.advanceTimersByTime(20_000);
+  expect([disk.slowSyncMs(), disk.recentSyncMs(0)]).toEqual([1500, 1500]);
+  vi.advanceTimersByTime(10_000);
+  expect(disk.slowSyncMs()).toBeUndefined();
+});
+
 it.each([
   [1, 2000],
   [2, 600_000],

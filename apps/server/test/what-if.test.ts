@@ -108,6 +108,15 @@ const brief = ({ steps }: Timeline): string[] =>
   steps.map(({ afterMs, type, failureTolerance }) => `${afterMs / 1000} ${type} ${failureTolerance}`);
 
 describe('if machines fail', () => {
+  it.each([
+    [3, 5100, /such as n103; that waits for n102, which is slow$/],
+    [5, 1500, /such as n103$/],
+  ])('an election among %i voters waits for a slow one only if it needs its vote', (length, afterMs, text) => {
+    const members = Array.from({ length }, (_, at) => member(101 + at, { slowByMs: at === 1 ? 1200 : 0 }));
+    const { steps } = played(model({ members }, { activeSize: length }), ['n101']);
+    expect(steps[2]).toMatchObject({ type: 'election', afterMs, text: expect.stringMatching(text) });
+  });
+
   it("a standby takes the leader's place, at the times of the policy", () => {
     const timeline = played(model(), ['n101']);
     expect(brief(timeline)).toEqual([

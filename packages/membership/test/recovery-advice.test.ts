@@ -37,3 +37,10 @@ it('recommends no member if the most recent log has no usable state', () => {
 it('does not advise a recovery while a quorum answers', () => {
   expect(advice(...['a', 'b', 'c', 'd'].map((name) => up(name, 1, 1)))).not.toContain('recover');
 });
+
+it('blames a slow disk for a long election only if the quorum needs it', () => {
+  const voter = (name: string, answers = true) => ({ name, isVoter: true, answers, logEnd: undefined });
+  const two = [voter('a'), { ...voter('b'), hasSlowDisk: true }];
+  expect(recoveryAdvice([...two, voter('c', false)]).join(' ')).toMatch(/slow storage of b\..*start c again/);
+  expect(recoveryAdvice([...two, voter('c')]).join(' ')).toMatch(/a few seconds.*peer URLs/);
+});

@@ -24,6 +24,14 @@ const REPLACED = status({
     LadderMember.create({ id: 4, name: 'n4', role: 'voter', answers: true }),
   ],
 });
+const voters = (...all: Partial<LadderMember>[]) =>
+  all.map((fields, at) => LadderMember.create({ id: at + 1, role: 'voter', ...fields }));
+const UP = { answers: true };
+const twoWith = (fault: string) => status({ answeringVoters: 1, members: voters(UP, { fault }, { fault }) });
+const slowDisks = (...ids: number[]) => ({
+  ...status({ members: voters(UP, UP, UP) }),
+  problems: { items: ids.map((memberId) => ClusterProblem.create({ code: 'disk-slow', memberId, text: 'X' })) },
+});
 
 it.each<[string, boolean, Partial<ClusterState>]>([
   ['Healthy. The cluster survives 1 failure.', false, problem('version-pending', 'info')],
@@ -41,6 +49,10 @@ it.each<[string, boolean, Partial<ClusterState>]>([
   ['Unavailable. Clients are refused', true, { migration: MigrationStatus.create({ phase: 'following' }) }],
   ['until the migration', true, problem('migration-pending', 'warning')],
   ['Unavailable. Too few voters', true, status({ answeringVoters: 1 })],
+  ['Unavailable. Too few voters', true, twoWith('disk-stalled')],
+  ['Degraded. The quorum needs a voter whose disk is full', true, twoWith('disk-full')],
+  ['Degraded. The disks of all voters are slow', false, slowDisks(1, 2, 3)],
+  ['Degraded. X', false, slowDisks(1, 2)],
   ['Unavailable. No leader', true, { confirmed: false }],
   ['Unavailable. The quorum is lost', true, { confirmed: false, condition: 'no-quorum' }],
 ])('says "%s", urgent: %s', (text, isUrgent, fields) => {

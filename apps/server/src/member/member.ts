@@ -63,6 +63,8 @@ export interface MemberDeps extends MemoryBudgetDeps {
   readonly isWithheld?: Member['isWithheld'];
   /** Default: none. */
   readonly keptData?: Member['keptData'];
+  /** Default: the disk is never slow. */
+  readonly slowSyncMs?: Member['slowSyncMs'];
 }
 
 /** After a start, how long reads from the own state wait for the log. */
@@ -94,6 +96,8 @@ export class Member extends ReleasedMember implements LocalMember {
   readonly findings: Findings;
   /** The data of former memberships that the cluster may lack. */
   readonly keptData?: (() => KeptData | null) | undefined;
+  /** The duration of the log's last sync, if the disk is slow. */
+  readonly slowSyncMs?: (() => number | undefined) | undefined;
   /** See `Environment`. */
   readonly isUnattended?: boolean | undefined;
   /** An alarm about the quota is being raised. */
@@ -120,6 +124,7 @@ export class Member extends ReleasedMember implements LocalMember {
     this.peerFaults = deps.peerFaults ?? (() => []);
     this.findings = deps.findings ?? defaultFindings(deps.isWithheld);
     this.keptData = deps.keptData;
+    this.slowSyncMs = deps.slowSyncMs;
     this.isUnattended = deps.isUnattended;
   }
 

@@ -170,6 +170,7 @@ function newMember(
     isUnattended: environment.isUnattended,
     memoryLimit: environment.memoryLimit,
     diskFull: () => ballast.missing || headroom.isLow,
+    slowSyncMs: () => opened.disk.slowSyncMs(),
     peerFaults: () => peerFaults(opened),
     unreachable: () =>
       peerFaults(opened).map(

@@ -4,7 +4,6 @@ import {
   type PermissionType,
   type ReportRequest,
   type ReportResponse,
-  type WhatIfRequest,
   WhoAmIResponse,
 } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
@@ -21,6 +20,7 @@ import { LeaderState } from './state/leader-state.js';
 import { MemberReports } from './state/member-reports.js';
 import { OwnReport, type OwnReportDeps } from './state/own-report.js';
 import { Sampler } from './state/sampler.js';
+import { findSlowDisks } from './what-if/slow-disks.js';
 import { whatIf } from './what-if/what-if.js';
 
 export interface ObserverDeps extends AuthDeps, OwnReportDeps {
@@ -52,8 +52,13 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
     return new AnswerStream(sink, (request, stream) => serveObserver({ ...deps, feed }, request, call, stream));
   });
 
-  const confirmed = new Leadership(member).before(async (request: WhatIfRequest) => whatIf(deps, request));
-  const forecast = leaderCalls.add(methods.whatIf, confirmed);
+  const leadership = new Leadership(member);
+  const forecast = leaderCalls.add(methods.whatIf, async (request) => {
+    const hasFailures = request.fail.length + request.failZones.length > 0;
+    const disks = hasFailures ? await findSlowDisks(deps.ladder, leaderCalls) : undefined;
+    await leadership.confirm();
+    return whatIf(deps, request, disks);
+  });
   table.add(methods.whatIf, (request, call) => forecast(request, call).catch(explainMissingWhatIf));
   table.add(methods.whoAmI, (_request, call) => whoAmI(deps, call));
 }

@@ -66,11 +66,13 @@ const KINDS = {
     'Start it again, or start a standby: a new machine with --join.',
   ],
   stalled: ['warning', 'makes no progress', CHECK_MEMBER],
+  'awaiting-start': ['info', 'was added, and has not started yet', ''],
   'never-started': ['warning', 'was added and has not started', 'Start its machine, or remove it.'],
   'cannot-write': ['warning', 'cannot write', FIX_DISK],
   'disk-stalled': ['warning', describeFault('disk-stalled'), FIX_DISK],
   'disk-full': ['warning', describeFault('disk-full'), FIX_DISK],
   'disk-failed': ['warning', describeFault('disk-failed'), FIX_DISK],
+  'disk-slow': ['warning', 'has a slow disk', 'Move other work off the storage, raise its limits, or replace it.'],
   'not-acknowledging': ['warning', describeFault('not-acknowledging'), CHECK_MEMBER],
   slow: [
     'warning',

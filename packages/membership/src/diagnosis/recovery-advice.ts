@@ -23,6 +23,8 @@ export interface RecoveryCandidate {
    * it may be outdated.
    */
   readonly logEnd: LogEnd | undefined;
+  /** Whether the member reports that its syncs are slow. */
+  readonly hasSlowDisk?: boolean;
 }
 
 const CHECK_PEERS = 'check that the members reach each other at their peer URLs, and read their logs.';
@@ -38,12 +40,25 @@ export function recoveryAdvice(members: readonly RecoveryCandidate[]): string[] 
   if (voters.length === 0) return [`If it stays so, ${CHECK_PEERS}`];
   const down = voters.filter(({ answers }) => !answers);
   const missing = quorumSize(voters.length) - (voters.length - down.length);
-  if (missing <= 0) return ['Wait: an election takes a few seconds.', `If it stays so, ${CHECK_PEERS}`];
+  if (missing <= 0) return electionAdvice(voters);
   const which =
     missing === down.length ? namesOf(down) : missing === 1 ? namesOf(down, 'or') : `${missing} of ${namesOf(down)}`;
   return [
     `Start ${which} again with the same data directory, or fix the network. That loses nothing, but does not help after a restore from an old disk snapshot.`,
     `Only if they are gone for good or have lost data, and are not just unreachable: stop all members, and ${survivorAdvice(members)} Or restore a backup.`,
+  ];
+}
+
+function electionAdvice(voters: readonly RecoveryCandidate[]): string[] {
+  const up = voters.filter(({ answers }) => answers);
+  const slow = up.filter(({ hasSlowDisk }) => hasSlowDisk);
+  if (up.length - slow.length >= quorumSize(voters.length))
+    return ['Wait: an election takes a few seconds.', `If it stays so, ${CHECK_PEERS}`];
+  const down = voters.filter(({ answers }) => !answers);
+  const restart = down.length === 0 ? '' : `, or start ${namesOf(down)} again`;
+  return [
+    `Wait: the election needs several syncs on the slow storage of ${namesOf(slow)}.`,
+    `To speed it up, move other work off that storage${restart}.`,
   ];
 }
 

@@ -5,7 +5,7 @@
 import type { BackupStatus, ClusterProblem, ClusterState, ClusterStatusResponse } from '../gen/index.js';
 import { alarmAsProblem } from './compat/alarms.js';
 import { CONDITIONS, outageOf } from './conditions.js';
-import { REPORT_FRESH_MS } from './member-performance.js';
+import { hasSlowDisk, REPORT_FRESH_MS } from './member-performance.js';
 
 export interface ClusterHealth {
   /** Unavailable: writes fail. Degraded: they work, and something needs attention. */
@@ -27,20 +27,30 @@ export function clusterHealth(state: ClusterState): ClusterHealth {
   if (outage !== undefined) return unavailable(outage);
   // A migration that makes progress is not listed as a problem.
   if ((migration?.phase ?? 'open') !== 'open') return unavailable(CONDITIONS.migrating.outage);
-  if (status.answeringVoters < status.quorum) return unavailable('Too few voters can store changes: writes fail.');
-  return whileServing(status, problems[0]);
+  if (status.answeringVoters < status.quorum) return belowQuorum(status);
+  return whileServing(status, problems);
+}
+
+/** A voter with a full disk counts as down, but acknowledges entries until its reserve is used up. */
+function belowQuorum({ members, quorum }: ClusterStatusResponse): ClusterHealth {
+  const storing = members.filter(({ role, answers, fault }) => role === 'voter' && (answers || fault === 'disk-full'));
+  if (storing.length < quorum) return unavailable('Too few voters can store changes: writes fail.');
+  const sentence = 'The quorum needs a voter whose disk is full: writes may stop at any moment.';
+  return { level: 'Degraded', isUrgent: true, sentence };
 }
 
 function unavailable(sentence: string): ClusterHealth {
   return { level: 'Unavailable', isUrgent: true, sentence };
 }
 
-function whileServing(status: ClusterStatusResponse, worst: ClusterProblem | undefined): ClusterHealth {
+function whileServing(status: ClusterStatusResponse, problems: ClusterProblem[]): ClusterHealth {
+  const [worst] = problems;
   const { voters, quorum, failureTolerance, wantedVoters = 0 } = status;
   const isReduced = failureTolerance < voters - quorum || voters < wantedVoters;
   const isCritical = worst?.severity === 'critical';
   const outage = isCritical ? undefined : voterOutage(status);
-  const cause = completedFailovers(status, worst) ?? worst?.text ?? (isReduced ? 'Redundancy is reduced' : undefined);
+  const summary = isCritical ? undefined : (slowStorage(status, problems) ?? completedFailovers(status, worst));
+  const cause = summary ?? worst?.text ?? (isReduced ? 'Redundancy is reduced' : undefined);
   const survives = `cluster survives ${failureTolerance} ${failureTolerance === 1 ? 'failure' : 'failures'}.`;
   if (outage === undefined && cause === undefined) {
     const small = `With only ${voters === 1 ? '1 voter' : `${voters} voters`}, one failure stops writes.`;
@@ -59,6 +69,12 @@ function voterOutage({ members }: ClusterStatusResponse): string | undefined {
   if (down.length === 0) return undefined;
   const who = down.length === 1 ? `${down[0]?.name || 'A voter'} is` : `${down.length} voters are`;
   return `${who} ${down.some(({ fault }) => fault) ? 'out of service' : 'down'}`;
+}
+
+function slowStorage({ members }: ClusterStatusResponse, items: ClusterProblem[]): string | undefined {
+  const voters = members.filter(({ role }) => role === 'voter');
+  const areAllSlow = voters.length > 1 && voters.every(({ id }) => hasSlowDisk({ items }, id));
+  return areAllSlow ? 'The disks of all voters are slow' : undefined;
 }
 
 /** Says who replaced whom, if the worst problem is only that a replaced voter is still down. */

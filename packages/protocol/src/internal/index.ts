@@ -22,7 +22,7 @@ export { FairQueue } from './fair-queue.js';
 export { GrpcChannel } from './grpc-channel.js';
 export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';
-export { heaviestClients, performanceOf, REPORT_FRESH_MS } from './member-performance.js';
+export { hasSlowDisk, heaviestClients, performanceOf, REPORT_FRESH_MS } from './member-performance.js';
 export { type RawField, readFields } from './read-fields.js';
 export {
   forSlice,

@@ -1,5 +1,5 @@
 /** The members' timings and heaviest clients, as `ctl status` and the console select them. */
-import type { ClusterState, LadderMember, MemberPerformance } from '../gen/index.js';
+import type { ClusterState, LadderMember, MemberPerformance, ProblemList } from '../gen/index.js';
 
 /** A member whose report is older has stopped answering. */
 export const REPORT_FRESH_MS = 5000;
@@ -18,6 +18,10 @@ interface HeavyClient {
 /** Undefined if the member has no fresh report, or runs an earlier release. */
 export function performanceOf({ reports }: ClusterState, memberId: number): MemberPerformance | undefined {
   return reports.find(({ id, ageMs }) => id === memberId && ageMs < REPORT_FRESH_MS)?.performance;
+}
+
+export function hasSlowDisk(problems: ProblemList | undefined, memberId: number): boolean {
+  return problems?.items.some((problem) => problem.code === 'disk-slow' && problem.memberId === memberId) ?? false;
 }
 
 /** The clients of all members, the highest load first. */

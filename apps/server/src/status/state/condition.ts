@@ -3,7 +3,7 @@
 import { nameOf } from '@understudy/cluster/internal';
 import { problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
 import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
-import { clusterHealth, reportedProblems } from '@understudy/protocol/internal';
+import { clusterHealth, hasSlowDisk, reportedProblems } from '@understudy/protocol/internal';
 import { problemFields } from './alarms.js';
 
 type Diagnosis = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;
@@ -27,7 +27,7 @@ function withLeader(state: ClusterState, status: ClusterStatusResponse): Diagnos
   };
 }
 
-function withoutLeader({ servedBy, reports }: ClusterState, status: ClusterStatusResponse): Diagnosis {
+function withoutLeader({ servedBy, reports, problems }: ClusterState, status: ClusterStatusResponse): Diagnosis {
   const { members, voters, answeringVoters, quorum } = status;
   const here = nameOf(members.find(({ id }) => id === servedBy) ?? { id: servedBy, name: '' });
   const advice = recoveryAdvice(
@@ -36,6 +36,7 @@ function withoutLeader({ servedBy, reports }: ClusterState, status: ClusterStatu
       isVoter: member.role === 'voter',
       answers: member.answers,
       logEnd: reports.find(({ id }) => id === member.id)?.logEnd,
+      hasSlowDisk: hasSlowDisk(problems, member.id),
     })),
   );
   if (voters === 0) {

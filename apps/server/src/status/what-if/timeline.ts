@@ -1,10 +1,8 @@
 /** Plays the planner forward on a model, and notes each step with the failure tolerance after it. Pure. */
 import {
   type Action,
-  connectedGroup,
   failureTolerance,
   type Hold,
-  pickTransferTarget,
   plan,
   quorumSize,
   shortenLabels,
@@ -13,14 +11,14 @@ import {
 } from '@understudy/membership';
 import type { TimelineMachine, TimelineStep } from '@understudy/protocol';
 import { carryOut } from './carry-out.js';
+import { elect, electors } from './election.js';
 import { isMember, labelOf, type Machine, some } from './machines.js';
-import { advanced, type Model, type ModelStandby, withLeader } from './model.js';
+import { advanced, type Model, type ModelStandby } from './model.js';
+import type { SlowDisks } from './slow-disks.js';
 
 /** The planner comes to rest in far fewer; these limit the time that a leader spends on it. */
 const MAX_PLANS = 200;
 const MAX_STEPS = 60;
-/** A follower stands for election after one to two election timeouts. */
-const ELECTION_TIMEOUTS = 1.5;
 /** No cluster has more voters, so no more standbys of a zone are ever chosen. */
 const STANDBYS_A_ZONE = 9;
 const MAX_STANDBYS = 64;
@@ -81,9 +79,9 @@ export class Timeline {
   }
 
   /** The machines stop for good. If the leader is among them, another is elected. */
-  fail(machines: readonly Machine[]): void {
+  fail(machines: readonly Machine[], disks: SlowDisks = new Map()): void {
     const keys = new Set(machines.map(({ key }) => key));
-    const { members, standbys, nowMs, leaderId, electionTimeoutMs } = this.#model;
+    const { members, standbys, nowMs, leaderId } = this.#model;
     const unreachable = { answers: false, fault: null, lost: false };
     const failed: Model = {
       ...this.#model,
@@ -96,12 +94,8 @@ export class Timeline {
     const text = `${some([...new Set(machines)].map(labelOf))} ${keys.size === 1 ? 'fails' : 'fail'}`;
     this.note('failure', text, advanced({ ...failed, leaderId: isLed ? leaderId : 0 }, nowMs));
     if (isLed || !this.hasQuorum) return;
-    const elected = advanced(this.#model, nowMs + ELECTION_TIMEOUTS * electionTimeoutMs);
-    const group = electors(elected.members);
-    const target = pickTransferTarget({ ...elected, members: group });
-    const leader = elected.members.find(({ id }) => id === (target.ok ? target.id : group[0]?.id));
-    if (leader === undefined) return;
-    this.note('election', `the others elect a leader, such as ${labelOf(leader)}`, withLeader(elected, leader.id));
+    const election = elect(this.#model, disks);
+    if (election !== undefined) this.note('election', election.text, election.model);
   }
 
   /** Runs the planner until nothing more would happen. Returns false if it reached a limit first. */
@@ -149,15 +143,6 @@ export class Timeline {
 function restatesOutage(action: Action, { members }: Model): boolean {
   if (action.type !== 'alarm' || action.alarm !== 'stalled') return false;
   return members.some(({ id, answers }) => id === action.memberId && !answers);
-}
-
-/** The voters that can hold an election together. */
-function electors(members: Model['members']) {
-  return connectedGroup(
-    members.filter(
-      ({ role, answers, recovering, fault }) => role === 'voter' && answers && !recovering && fault == null,
-    ),
-  );
 }
 
 function machineOf({ leaderId }: Model, machine: Machine): TimelineMachine {

@@ -10,6 +10,7 @@ import type { Member } from '../../member/member.js';
 import { tryCommand } from './commands.js';
 import { labelOf, machineNamed, machinesIn } from './machines.js';
 import { type Model, modelOf } from './model.js';
+import type { SlowDisks } from './slow-disks.js';
 import { summaryOf } from './summary.js';
 import { withPolicy } from './table-changes.js';
 import { Timeline } from './timeline.js';
@@ -24,7 +25,7 @@ const COPY_BYTES_PER_SECOND = 32 * 1024 * 1024;
 const MAX_WORDS = 1000;
 
 /** Throws an RpcError if the request is malformed, or names a machine that there is not. */
-export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse {
+export function whatIf(deps: WhatIfDeps, request: WhatIfRequest, disks?: SlowDisks): WhatIfResponse {
   const { fail, failZones, policy: fields, command, ignorePaused } = request;
   if (fail.length + failZones.length + fields.length + (command?.peerUrls.length ?? 0) > MAX_WORDS) {
     throw invalid(`at most ${MAX_WORDS} machines, zones, settings and URLs can be given`);
@@ -44,7 +45,7 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse
       : [machineNamed(model, command.machine)];
 
   const timeline = new Timeline(model, [...subject, ...named], failing);
-  if (failing.length > 0) timeline.fail(failing);
+  if (failing.length > 0) timeline.fail(failing, disks);
   if (ignorePaused && tried.policy.paused) words.push('paused=false');
   if (words.length > 0 && timeline.hasQuorum) {
     const { activeSizeBy: _fixed, ...byOperator } = tried.policy;
