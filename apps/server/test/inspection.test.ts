@@ -1,7 +1,10 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { Client } from '@understudy/client';
 import { LadderService, ObserverService, WhatIfRequest } from '@understudy/protocol';
 import { freePorts, waitUntil } from '@understudy/testbed';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { ListeningServer } from '../src/running-server.js';
 import { setPolicy } from './e2e/ladder-status.js';
 import { type Machine, Machines, QUICK_POLICY } from './machines.js';
@@ -72,3 +75,39 @@ it.each([
   await machines.start('s', `--join=${leader.peerUrl}`, `--initial-advertise-peer-urls=${await url()}`);
   expect(await verdictBecomes('unfit')).toEqual(['inbound-link']);
 });
+
+it('the status warns of the standby that would stop compaction, and of no other', async () => {
+  await leader.stop();
+  await leader.start('--auto-compaction-retention=1h');
+  await machines.start('compacting', `--join=${leader.peerUrl}`, '--auto-compaction-retention=2h');
+  await verdictBecomes('fit');
+  await machines.start('s', `--join=${leader.peerUrl}`);
+  const warnings = await waitUntil('the status warns', async () => {
+    const { problems } = await client.call(LadderService.methods.clusterStatus, {});
+    const found = problems?.items.filter(({ code }) => code === 'limits-cluster') ?? [];
+    return found.length > 0 && found;
+  });
+  expect(warnings).toMatchObject([{ machine: 's', text: expect.stringContaining('--auto-compaction-retention') }]);
+});
+
+it.for([
+  { maxBytes: 1400, state: 'unfit', reasons: ['inbound-link'] },
+  { maxBytes: 65_536, state: 'fit', reasons: [] },
+])(
+  'a standby whose path carries $maxBytes bytes at once is $state',
+  { tags: ['slow'] },
+  async ({ maxBytes, state, reasons }) => {
+    const standby = await machines.add('s');
+    async function* dropLarge(chunks: AsyncIterable<Buffer>) {
+      for await (const chunk of chunks) if (chunk.length <= maxBytes) yield chunk;
+    }
+    const path = createServer((socket) => {
+      pipeline(socket, dropLarge, connect(Number(new URL(standby.peerUrl).port), '127.0.0.1'), socket, () => {});
+    });
+    await once(path.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void path.close());
+    const url = `http://127.0.0.1:${(path.address() as AddressInfo).port}`;
+    await standby.start(`--join=${leader.peerUrl}`, `--initial-advertise-peer-urls=${url}`);
+    expect(await verdictBecomes(state)).toEqual(reasons);
+  },
+);

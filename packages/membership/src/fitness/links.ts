@@ -17,13 +17,13 @@ export function linkReasons({ links, isEarlierRelease }: Inspection, voters: rea
   const reasons: VerdictReason[] = [];
   if (inbound[0] !== undefined) {
     const text = `${namesOf(inbound)} cannot reach its peer URL (${failureOf(inbound[0], 'inbound')})`;
-    const remedy = 'Check its --initial-advertise-peer-urls, its firewall and its peer certificate.';
+    const remedy = 'Check its --initial-advertise-peer-urls, its firewall, its MTU and its peer certificate.';
     reasons.push(reason('inbound-link', effect, text, remedy));
   }
   if (outbound[0] !== undefined) {
     const text = `it cannot reach ${namesOf(outbound)} (${failureOf(outbound[0], 'outbound')})`;
     reasons.push(
-      reason('outbound-link', effect, text, 'Check the routes, firewalls and peer certificates between them.'),
+      reason('outbound-link', effect, text, 'Check the routes, firewalls, MTU and peer certificates between them.'),
     );
   }
   if (reasons.length > 0 || unchecked.length === 0 || isEarlierRelease) return reasons;

@@ -1,6 +1,6 @@
 /**
- * How a machine that could vote falls short of the voters: less capacity for growth, lower limits, or other timing.
- * A shortfall ranks candidates, warns, and guides rebalancing. It must never leave a place empty.
+ * How a machine that could vote falls short of the voters: less capacity for growth, lower limits, no compaction, or
+ * other timing. A shortfall ranks candidates, warns, and guides rebalancing. It must never leave a place empty.
  */
 import { type ClusterView, MemberRole, type MemberView } from '../view/cluster-view.js';
 import type { MachineProfile, StateSize } from '../view/inspection.js';
@@ -30,6 +30,8 @@ type Baseline = (...values: number[]) => number;
 const MEMORY_SHARE = 1 / 8;
 /** A follower that gets fewer heartbeats in an election timeout keeps starting elections. */
 const MIN_HEARTBEATS = 2;
+/** A machine that does not compact ranks like one of half the size. */
+const NO_COMPACTION_SHARE = 1 / 2;
 const WORST_RANK = 64;
 
 /** A voter with a lower value refuses requests that the others accept. */
@@ -86,6 +88,7 @@ function shortfalls(comparison: Comparison | undefined, baseline: Baseline): Sho
   return [
     ...growthShortfalls(comparison, baseline),
     ...limitShortfalls(comparison, baseline),
+    ...compactionShortfalls(comparison, baseline),
     ...timingShortfalls(comparison),
   ];
 }
@@ -111,6 +114,13 @@ function limitShortfalls({ own, others }: Comparison, baseline: Baseline): Short
     const text = `its ${flag} is ${own[field]}, and a voter has ${wanted}`;
     return { share: own[field] / wanted, text, remedy: `Give all machines the same ${flag}.` };
   });
+}
+
+function compactionShortfalls({ own, others }: Comparison, baseline: Baseline): Shortfall[] {
+  const isWanted = baseline(...others.map(({ compacts }) => (compacts ? 1 : 0))) === 1;
+  if (!isWanted || own.compacts !== false) return [];
+  const text = 'it has no --auto-compaction-retention, so history is not compacted while it leads';
+  return [{ share: NO_COMPACTION_SHARE, text, remedy: 'Give all machines the same --auto-compaction-retention.' }];
 }
 
 function timingShortfalls({ own, others }: Comparison): Shortfall[] {

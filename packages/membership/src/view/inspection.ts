@@ -22,6 +22,8 @@ export interface MachineProfile {
   readonly quotaBytes: number;
   readonly maxRequestBytes: number;
   readonly maxTxnOps: number;
+  /** Whether the machine compacts history while it leads; undefined if that is not known. */
+  readonly compacts?: boolean | undefined;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   /** Identifies how auth tokens are verified; equal on machines that accept each other's tokens. */

@@ -108,12 +108,19 @@ function fixedProfile(
     quotaBytes: sizeOrNone(config.quotaBackendBytes) ?? Number.MAX_SAFE_INTEGER,
     maxRequestBytes: config.maxRequestBytes,
     maxTxnOps: config.maxTxnOps,
+    compacts: compacts(config),
     heartbeatIntervalMs: Math.ceil(config.heartbeatIntervalMs),
     electionTimeoutMs: Math.ceil(config.electionTimeoutMs),
     tokenScheme: tokenSchemeOf(config),
     issuesTokens: config.jwt === null || config.jwt.privateKey !== null || config.jwt.method.startsWith('HS'),
     requiresClientCertificates: Boolean(config.clientTls?.trustedCaFile),
   };
+}
+
+function compacts({ autoCompaction, statefulSet }: Config): boolean | undefined {
+  if (autoCompaction.mode !== 'off') return true;
+  // A pod learns whether the default of its StatefulSet applies only when it becomes a member.
+  return statefulSet?.storageDefaults?.autoCompaction === undefined ? false : undefined;
 }
 
 function tokenSchemeOf({ jwt }: Config): string {

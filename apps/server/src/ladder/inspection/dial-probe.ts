@@ -19,21 +19,31 @@ export interface Target {
   readonly peerUrls: readonly string[];
 }
 
+/**
+ * Makes a probe larger than a jumbo frame, so that it fails on a path that drops full-size packets, as a snapshot would.
+ * It is split because proxies limit the length of one header.
+ */
+const PADDING = Object.fromEntries([1, 2, 3].map((part) => [`x-padding-${part}`, 'x'.repeat(3000)]));
+
 /** Never rejects. */
 export function probe(target: Target, dial: Dial, timeoutMs: number): Promise<InspectedDial> {
   const { id } = target;
-  return fetchFrom(target, '/version', dial, timeoutMs).then(
+  return fetchFrom(target, '/version', { dial, timeoutMs, headers: PADDING }).then(
     () => ({ id, failure: '' }),
     (error: Error) => ({ id, failure: causeOf(error, timeoutMs) || 'the connection failed' }),
   );
 }
 
 /** One of its URLs is enough, since they may be on different networks. */
-export async function fetchFrom(target: Target, path: string, dial: Dial, timeoutMs: number): Promise<Fetched> {
+export async function fetchFrom(
+  target: Target,
+  path: string,
+  options: Parameters<typeof fetchAnswer>[1],
+): Promise<Fetched> {
   if (target.peerUrls.length === 0) throw new Error('it has no peer URL');
   return Promise.any(
     target.peerUrls.map(async (url) => {
-      const answer = await fetchAnswer(`${url}${path}`, { dial, timeoutMs });
+      const answer = await fetchAnswer(`${url}${path}`, options);
       if (!isFrom(target, answer)) throw new Error(`something else answers at ${url}`);
       return answer;
     }),

@@ -36,12 +36,10 @@ export function asker(member: Member, peers: Pick<LeaderCalls, 'ask'>, port: Pic
     if (machine.protocol === null || isEarlierRelease(machine)) return null;
     if ('id' in machine) return peers.ask(id, InspectionPeerService.methods.inspect, { dial }, answerMs);
     const path = `${INSPECT_PATH}?${dial.map((voter) => `dial=${formatId(voter)}`).join('&')}`;
-    const { json } = await fetchFrom(
-      { kind: 'standby', id, clusterId, peerUrls: machine.peerUrls },
-      path,
-      port.dial,
-      answerMs,
-    );
+    const { json } = await fetchFrom({ kind: 'standby', id, clusterId, peerUrls: machine.peerUrls }, path, {
+      dial: port.dial,
+      timeoutMs: answerMs,
+    });
     return json === null ? null : fromJson(InspectResponse, json, { unknownFields: 'ignore' });
   };
   return (machine, dial) =>
