@@ -7,6 +7,8 @@ export const ADVICE: Advice = {
     'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover --bump-revision 1000000000" on its member first',
   twoClusters:
     'the machines of --join are two clusters, which share no data; keep one, and start the machines of the other with empty data directories',
+  unite:
+    'To make them one, choose the cluster to keep, and stop all machines of the others. Move their data directories away, and start them with --join=URL of a kept member, in place of --initial-cluster or --bootstrap-expect. Then set the number of voters with "understudyctl policy set activeSize=NUMBER". If the clusters should stay separate, remove that address from the flags.',
   copy: (url, wasRecovered) => {
     // The flag works only once for a directory.
     const force = wasRecovered ? 'run "understudyctl recover" on the directory' : 'start once with --force-new-cluster';

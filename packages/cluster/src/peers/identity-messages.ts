@@ -71,6 +71,11 @@ export function describeMove(subject: string, { from, to }: Move): string {
   return `${subject} was used at ${from.join()}, and this is ${to.join()}`;
 }
 
+export function describeSeparate(clusterId: string, others: readonly OtherMachine[]): string {
+  const named = [...new Set(others.map(({ url, reason }) => `${url} (${reason})`))].sort().join(' and ');
+  return `its cluster ${clusterId} shares no data with ${named}, which its configuration names`;
+}
+
 export function explainSecondLeader({ url, reason }: OtherMachine): string {
   return `the cluster also runs at ${url} (${reason}), and each side keeps its own writes`;
 }

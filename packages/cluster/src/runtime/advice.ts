@@ -10,6 +10,9 @@ export const DEFAULT_ADVICE = {
     'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty directories',
   twoClusters:
     'the peers are two clusters, which share no data; keep one, and start the machines of the other with empty directories',
+  /** Machines that were configured as one cluster have each bootstrapped their own. */
+  unite:
+    'To make them one, choose the cluster to keep, stop all machines of the others, and start those with empty directories. If they should stay separate, remove that address from peers.',
   /** The directory is a copy, and its cluster runs at `url`. */
   copy: (url: string, _wasRecovered: boolean) =>
     `For an independent copy, call recoverReplica() on the directory. For a new member, start with an empty directory and ${url} in peers`,

@@ -31,6 +31,9 @@ export function ownProblems(member: Member): Problem[] {
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
   if (identity.secondLeader) problems.push(problemOf('second-leader', self, identity.secondLeader.detail));
   if (identity.addressChange) problems.push(problemOf('address-changed', self, identity.addressChange));
+  // A pod compares its cluster with the record of its StatefulSet, and has another way out.
+  if (identity.separateClusters && member.config.statefulSet === null)
+    problems.push({ ...problemOf('other-cluster', self, identity.separateClusters), remedy: member.advice.unite });
   const kept = member.keptData?.();
   if (kept) problems.push(keptDataProblem(self, kept));
   const attached = member.findings.problem();

@@ -1,5 +1,5 @@
 /** Tells the operator what the identity check of a running member has found: in the status, and once in the log. */
-import { describeMove, explainOther, explainSecondLeader } from '../../peers/identity-messages.js';
+import { describeMove, describeSeparate, explainOther, explainSecondLeader } from '../../peers/identity-messages.js';
 import type { Logger } from '../../runtime/logger.js';
 import type { IdentityOptions } from '../local-machine.js';
 import type { OwnAddress } from './own-address.js';
@@ -18,6 +18,8 @@ export interface IdentityStatus {
   secondLeader: { readonly detail: string; readonly isAhead: boolean } | null;
   /** Set while this member's record has an address that it has left. */
   addressChange?: string | undefined;
+  /** Set while machines that were configured as one cluster with this member are in others. */
+  separateClusters?: string | undefined;
 }
 
 export interface ConflictReportsDeps {
@@ -60,6 +62,15 @@ export class ConflictReports {
     if (status.secondLeader === null) logger.error({ code: 'second-leader' }, detail);
     const hasGrown = fork.report.members.some(({ id, isLearner }) => id !== own.id && !isLearner);
     status.secondLeader = { detail, isAhead: own.history !== undefined && fork.isNamed && hasGrown };
+  }
+
+  separate({ clusterId }: OwnIdentity, others: readonly Finding[]): void {
+    const detail = others.length === 0 ? undefined : describeSeparate(clusterId, others);
+    this.#deps.status.separateClusters = detail;
+    // `strangers` logs for a member that has no leader, or dynamic addresses.
+    if (detail === undefined || this.#aloneSinceMs !== null || this.#options.hasDynamicAddresses) return;
+    const text = `this machine is in one of several separate clusters: ${detail}. ${this.#options.advice.unite}`;
+    this.#logOnce('error', 'other-cluster', text, others[0]);
   }
 
   /** `seesLeader`: a member of the own cluster has one. The transport then says why this one cannot connect. */

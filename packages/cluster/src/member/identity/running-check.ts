@@ -91,7 +91,9 @@ export class RunningCheck implements Check {
     const { id, node, state, transport } = this.#deps.member;
     const waited = this.#timeoutsSince(this.#askedAtMs);
     if (this.#isAlone) return waited >= 0.5;
-    if (this.#leadsAlone || this.#deps.status.secondLeader !== null) return waited >= TIMEOUTS.onlyVoter;
+    const { secondLeader, separateClusters } = this.#deps.status;
+    if (this.#leadsAlone || secondLeader !== null || separateClusters !== undefined)
+      return waited >= TIMEOUTS.onlyVoter;
     if (this.#mayHaveFork) return waited >= TIMEOUTS.missingMember;
     // Followers need no other member than the leader.
     const isMissing = (other: { id: number }): boolean =>
@@ -132,10 +134,26 @@ export class RunningCheck implements Check {
     if (working !== undefined && this.#options.mayJoin && this.#neverHadLeader && !ours.some(hasLeader))
       return standBy(working.report, `the other machines are cluster ${working.report.clusterId}`);
     this.#reports.fork(own, fork);
+    const separate = strangers.filter((stranger) => this.#wasMeantAsPeer(own, stranger));
+    this.#reports.separate(own, separate);
     this.#reports.strangers(own, strangers, ours.some(hasLeader));
     if (address.isNew && fork !== undefined) return;
     if (address.isNew && ours.some((one) => invites(own, one, this.#options))) await address.admit();
     if (!this.#isStopped) this.#connect(own, ours);
+  }
+
+  /**
+   * Old configuration may name an address that another cluster has reused. So a stranger counts only if this member is
+   * the only voter, or if a member that never started is expected at that address.
+   */
+  #wasMeantAsPeer(own: OwnIdentity, { isNamed, relation, report, url }: Finding): boolean {
+    const { id, state } = this.#deps.member;
+    const wasSplitByRecovery = relation === 'successor' || own.formerClusterIds?.includes(report.clusterId);
+    if (!isNamed || wasSplitByRecovery || this.#options.arbiter) return false;
+    const expectedUrls = state.members
+      .list()
+      .flatMap(({ directoryId, peerUrls }) => (directoryId === '' ? peerUrls : []));
+    return isOnlyVoter(id, state) || shareAddress(expectedUrls, [url]);
   }
 
   async #knownUrls(): Promise<string[]> {
