@@ -65,12 +65,10 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   }
 
   /** The id of the new member. */
-  async add({ addedAs, ...given }: NewMember, call: Call): Promise<number> {
+  async add(given: NewMember, call: Call): Promise<number> {
     const { member, policy } = this.#deps;
     const id = unusedId(member.state.members, SYSTEM_ID_AND_CLOCK);
-    // A command that names a running member must not appear to mean this one.
-    const isNameFree = addedAs !== undefined && member.state.members.list().every(({ name }) => name !== addedAs);
-    const change = addition({ ...given, ...(isNameFree && { addedAs }), id, addedAtMs: Date.now() }, policy.version);
+    const change = addition({ ...given, id, addedAtMs: Date.now() }, policy.version);
     await this.#attempt(call, async () => {
       const { role, peerUrls, replaces = 0 } = given;
       this.#validate((view) =>

@@ -31,6 +31,7 @@ export function checkPromote(
     return refuse('not-learner', `${who} is a ${member.role}; only learners can be promoted`);
   }
   if (member.fault != null) return refuse('silent', `${who} ${describeFault(member.fault)}`);
+  if (!member.answers && !member.started) return refuse('silent', `${who} has not started`);
   if (!member.answers) return refuse('silent', `${who} has not answered within an election timeout`);
   if (member.recovering) return refuse('recovering', `${who} lost a part of its log and is fetching it again`);
   if (member.replication === 'snapshot') {
