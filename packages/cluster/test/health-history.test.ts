@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HealthHistory, type Observation } from '../src/ladder/health-history.js';
 
-const CONTEXT = { lastIndex: 100, promoteMaxLag: 10, stabilizationTimeMs: 1000 };
+const CONTEXT = { lastIndex: 100, promoteMaxLag: 10, stabilizationTimeMs: 1000, failoverAfterMs: 15_000 };
 
 const sees = (id: number, answers: boolean, silentMs: number | null = 0): Observation => ({
   id,

@@ -11,7 +11,8 @@ test.each(['disk-stalled', 'disk-full', 'disk-failed', 'not-acknowledging'] as c
   (fault) => {
     const after = (ms: number) =>
       planned([voter(1), voter(2), voter(3, down(fault, ms)), learner(4)], { activeSize: 3 });
-    expect(after(1000)).toMatchObject({ does: [], alarms: ['raise cannot-write 3'], full: { slack: 0 } });
+    const alarm = fault === 'not-acknowledging' ? 'stalled' : 'cannot-write';
+    expect(after(1000)).toMatchObject({ does: [], alarms: [`raise ${alarm} 3`], full: { slack: 0 } });
     expect(after(15_000).does).toEqual(['swap 3 for 4']);
     expect(after(1000).full.explain.join('\n')).not.toMatch(/n3 \S+ has been unreachable/);
   },

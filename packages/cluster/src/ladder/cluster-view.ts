@@ -132,6 +132,8 @@ export function observeMembers(member: LocalMember, status: RaftNodeStatus): Obs
       answers: isHere || (peer !== undefined && answersNow(peer, member) && fault === null),
       fault,
       slowByMs: behindMs > member.config.electionTimeoutMs ? behindMs : 0,
+      // Equal disks that sync out of step are up to one sync apart, and a commit takes at least one.
+      isSlow: behindMs > Math.max(member.config.electionTimeoutMs, 2 * (status.uncommittedMs ?? 0)),
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
       snapshot: peer?.snapshot ?? null,

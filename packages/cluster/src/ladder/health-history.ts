@@ -2,16 +2,19 @@
  * The health of all members, from observation to observation. A new leader continues from the record that its
  * predecessor wrote to the log. Changes are written to the log again, but so rarely that the cost does not matter.
  */
+
 import {
   isTrackNews,
   type MemberFault,
   type MemberHealth,
   type MemberObservation,
+  type Policy,
   restoreTrack,
   saveTrack,
   type TrackContext,
   trackMember,
 } from '@understudy/membership';
+import { paceOf, staysSlow } from '@understudy/membership/internal';
 import type { Silence } from '../records/ladder-requests.js';
 
 /** Ages need no update, but if the leader fails, what it has not written to the log is lost. */
@@ -35,6 +38,8 @@ export interface Observation extends MemberObservation {
   readonly fault?: MemberFault | null;
   readonly slowByMs?: number;
 }
+
+type ObservationContext = TrackContext & Pick<Policy, 'failoverAfterMs'>;
 
 export class HealthHistory {
   readonly #electionTimeoutMs: number;
@@ -89,7 +94,7 @@ export class HealthHistory {
    * Does nothing too soon after `restart`; a member that has not answered at the first observation was unreachable from
    * the beginning.
    */
-  observe(observations: readonly Observation[], context: TrackContext, nowMs: number): boolean {
+  observe(observations: readonly Observation[], context: ObservationContext, nowMs: number): boolean {
     const leadsForMs = nowMs - this.#begunAtMs;
     if (leadsForMs < SETTLING * this.#electionTimeoutMs) return false;
     const unheardMs = this.#hasObserved || !Number.isFinite(leadsForMs) ? null : leadsForMs;
@@ -107,7 +112,7 @@ export class HealthHistory {
       // Only a leader gets answers, so an older one is from an earlier term, and does not date the outage.
       const heardMs = silentMs === null ? unheardMs : Math.min(silentMs, leadsForMs + 2 * this.#electionTimeoutMs);
       const after = sinceHeard(trackMember(before, observation, context, nowMs), heardMs, nowMs);
-      changed ||= before === undefined || this.#differ(before, after) || this.#troubles.get(id) !== trouble;
+      changed ||= before === undefined || this.#differ(before, after, context) || this.#troubles.get(id) !== trouble;
       if (trouble === undefined) this.#troubles.delete(id);
       else this.#troubles.set(id, trouble);
       // Snapshots are sent in turn, and a member that waits for its own has not stalled.
@@ -131,12 +136,14 @@ export class HealthHistory {
     return withOutages.map(([id, track]) => ({ id, ...saveTrack(track, nowMs) }));
   }
 
-  /** Whether more than time has changed. A duration counts only if it has crossed the election timeout. */
-  #differ(before: MemberHealth, after: MemberHealth): boolean {
+  /** Whether more than time has changed. A duration counts only if it has crossed a limit. */
+  #differ(before: MemberHealth, after: MemberHealth, context: ObservationContext): boolean {
     const isSlow = ({ lastRoundMs }: MemberHealth): boolean => (lastRoundMs ?? 0) > this.#electionTimeoutMs;
     return (
       MOMENTS.some((name) => (before[name] === null) !== (after[name] === null)) ||
       before.catchUp.replication !== after.catchUp.replication ||
+      staysSlow(before, context) !== staysSlow(after, context) ||
+      paceOf(before, this.#electionTimeoutMs) !== paceOf(after, this.#electionTimeoutMs) ||
       isSlow(before) !== isSlow(after)
     );
   }

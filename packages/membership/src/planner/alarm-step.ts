@@ -1,11 +1,13 @@
 /**
  * Compares the alarms that the view calls for with those that are raised, and plans to raise or lower the difference.
  */
+
 import type { Policy } from '../policy/policy.js';
 import { removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import type { AlarmKind } from '../view/alarm.js';
 import { describeMember, findMember, isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';
+import type { MemberFault } from '../view/fault.js';
 import type { AlarmAction } from './action.js';
 import type { Need } from './need.js';
 import type { Situation } from './situation.js';
@@ -21,6 +23,15 @@ const MEANING: Readonly<Record<AlarmKind, string>> = {
   'vote-lost': 'never votes again',
 };
 
+const ALARM_OF_FAULT: Readonly<Record<MemberFault, AlarmKind>> = {
+  'disk-stalled': 'cannot-write',
+  'disk-full': 'cannot-write',
+  'disk-failed': 'cannot-write',
+  // The cause may be its link as well as its disk.
+  'not-acknowledging': 'stalled',
+  'vote-lost': 'vote-lost',
+};
+
 /** `unmet`: needs that no learner and no standby can meet. */
 export function planAlarms(situation: Situation, unmet: readonly Need[]): AlarmAction[] {
   const causes = new Map<string, { readonly alarm: AlarmKind; readonly memberId: number }>();
@@ -29,13 +40,14 @@ export function planAlarms(situation: Situation, unmet: readonly Need[]): AlarmA
   };
   for (const member of situation.view.members) {
     for (const alarm of alarmsOf(situation, member)) raise(alarm, member.id);
-    if (member.fault != null) raise(member.fault === 'vote-lost' ? 'vote-lost' : 'cannot-write', member.id);
+    if (member.fault != null) raise(ALARM_OF_FAULT[member.fault], member.id);
   }
   const raised = new Set(situation.view.alarms.map(({ alarm, memberId }) => `${memberId} ${alarm}`));
   for (const { purpose, due, forMemberId } of unmet) {
-    // For a flapping voter, the alarm `flapping` is enough, and one that leads is not down.
-    const isFlapping = causes.has(`${forMemberId} flapping`) || forMemberId === situation.view.leaderId;
-    if (purpose !== 'failover' || !due || isFlapping) continue;
+    const voter = findMember(situation.view, forMemberId);
+    if (purpose !== 'failover' || !due || voter === undefined) continue;
+    // A slow voter is not down, a lost one is replaced by its own machine, and a flapping one has its alarm.
+    if (voter.answers || voter.lost || causes.has(`${forMemberId} flapping`)) continue;
     if (raised.has(`${forMemberId} no-replacement`) || !isStandbyExpected(situation))
       raise('no-replacement', forMemberId);
   }

@@ -2,9 +2,11 @@
  * Assigns learners to needs: each learner to at most one, in the order of the needs. A learner that is ready comes
  * before one that is still catching up. A learner that makes no progress or has fallen silent is not assigned.
  */
+
 import { shortfallRank } from '../fitness/shortfall.js';
 import { waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
+import { paceDueAt, paceOf } from '../rules/pace.js';
 import { lagOf, type MemberView } from '../view/cluster-view.js';
 import { isLost } from '../view/fault.js';
 import { ordinalRank } from '../view/replicas.js';
@@ -46,6 +48,8 @@ export function assignLearners(situation: Situation, needs: readonly Need[], rea
 
 export function suits(situation: Situation, learner: MemberView, need: Need): boolean {
   if (learner.draining || whyUnfit(situation.view, learner) !== undefined) return false;
+  if (lacksPace(situation, learner, need) && situation.nowMs >= paceDueAt(learner.track, situation.policy))
+    return false;
   // A learner that an operator added for one place is used for no other. The automation's own go to the most urgent
   // need.
   const old = learner.origin === 'operator' ? replacedBy(situation, learner) : undefined;
@@ -53,6 +57,11 @@ export function suits(situation: Situation, learner: MemberView, need: Need): bo
   const triggers = triggersOf(learner, situation.policy);
   const fits = need.purpose === 'failover' ? triggers.failover : triggers.size || triggers.join;
   return fits && isHopeful(situation, learner);
+}
+
+/** Whether the need asks for a fast learner, and this one has not proved to be one. */
+export function lacksPace({ view }: Pick<Situation, 'view'>, { track }: MemberView, need: Need): boolean {
+  return need.wantsFast === true && paceOf(track, view.electionTimeoutMs) !== 'fast';
 }
 
 /** Whether the learner answers, or may soon: it was just added, or it makes progress. */
@@ -75,7 +84,7 @@ function rankFor(
 ): number[] {
   return [
     learner.replaces !== 0 && learner.replaces === need.forMemberId ? 0 : 1,
-    readiness.get(learner.id) === undefined ? 0 : 1,
+    readiness.get(learner.id) === undefined && !lacksPace({ view }, learner, need) ? 0 : 1,
     shortfallRank(view, learner),
     // A failover learner can do nothing else, so it goes first and the others stay free.
     learner.promotion === 'failover' ? 0 : 1,

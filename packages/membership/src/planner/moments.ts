@@ -2,8 +2,10 @@
  * The next moment at which time alone may change the plan. A moment that is too early costs one plan that does nothing;
  * a missing one delays a repair until the next event.
  */
+
 import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil, moveBackoffUntil } from '../rules/flapping.js';
+import { paceDueAt, staysSlow } from '../rules/pace.js';
 import type { MemberView } from '../view/cluster-view.js';
 import { leaveMoments } from './leave.js';
 import type { Situation } from './situation.js';
@@ -18,6 +20,8 @@ export function nextMoment(situation: Situation): number | null {
   };
   for (const member of view.members) for (const atMs of momentsOf(situation, member)) consider(atMs);
   for (const learner of situation.learners) consider(moveBackoffUntil(learner, nowMs));
+  if (situation.voters.some(({ track }) => staysSlow(track, policy)))
+    for (const { track } of situation.learners) consider(paceDueAt(track, policy));
   for (const { atMs } of view.removals) consider(atMs + policy.removalWindowMs);
   for (const { connected, lastSeenMs } of view.standbys) if (!connected) consider(lastSeenMs + policy.removeDelayMs);
   if (situation.voters.some(({ answers }) => !answers))

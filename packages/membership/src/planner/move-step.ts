@@ -2,6 +2,7 @@
  * Moves a vote by swapping the voter with a ready learner in one joint step. So the number of voters never changes, and
  * no member is removed. A leader transfers leadership first.
  */
+import { paceOf } from '../rules/pace.js';
 import { areConnected, toleranceWith } from '../rules/quorum.js';
 import { pickTransferTarget } from '../rules/transfer-target.js';
 import { describeMember, findMember, type MemberView } from '../view/cluster-view.js';
@@ -23,6 +24,7 @@ export function planMove(situation: Situation, [move]: readonly Assignment[], re
   const who = describeMember(learner);
   const waits = (what: string): Step => hold(holdMember(voter, 'replacing', `${need.text} when ${what}`));
   if (readiness.get(learner.id) !== undefined) return waits(`${who} is ready`);
+  if (paceOf(learner.track, view.electionTimeoutMs) === 'slow') return waits(`${who} stores writes in time`);
   if (!areVotersInspected(situation)) return waits('all voters have been checked');
   const after = voters.map((one) => (one === voter ? learner : one));
   if (!after.every((a) => after.every((b) => areConnected(a, b))) || toleranceWith(after) < toleranceWith(voters))

@@ -1,9 +1,12 @@
 /**
- * The places that need a voter: a voter is silent, there are too few, or one is being drained. A need says when it may
- * be acted on; before that, a learner or standby is only kept ready for it.
+ * The places that need a voter: a voter is silent or slow, there are too few, or one is being drained. A need says when
+ * it may be acted on; before that, a learner or standby is only kept ready for it.
  */
+
+import { formatAge } from '../policy/duration.js';
 import { describeSilence, failoverDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
+import { staysSlow } from '../rules/pace.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
 import { isLeaver } from '../view/replicas.js';
 import type { StandbyPurpose, StandbyView } from '../view/standby-view.js';
@@ -23,15 +26,29 @@ export interface Need {
   readonly text: string;
   /** Set if the voter works, and its vote moves to this machine and no other. */
   readonly movesTo?: MemberView | StandbyView;
+  /** Set if the voter works but is slow, so that only a fast machine may take its vote. */
+  readonly wantsFast?: true;
 }
 
 /**
  * The most urgent first: voters that have been silent for long enough, then missing voters, then voters that fell
- * silent just now.
+ * silent just now, then slow ones.
  */
 export function needsOf(situation: Situation): Need[] {
   const silent = silentNeeds(situation);
-  return [...silent.filter(({ due }) => due), ...sizeNeeds(situation), ...silent.filter(({ due }) => !due)];
+  const slow = slowNeeds(situation).filter((need) => silent.every((other) => other.forMemberId !== need.forMemberId));
+  return [...silent.filter(({ due }) => due), ...sizeNeeds(situation), ...silent.filter(({ due }) => !due), ...slow];
+}
+
+/** A slow leader hands over by a rule of its own first. A shrink removes slow voters before sound ones. */
+function slowNeeds({ view, policy, staying, excess }: Situation): Need[] {
+  if (excess > 0) return [];
+  return staying
+    .filter(({ id, answers, track }) => answers && id !== view.leaderId && staysSlow(track, policy))
+    .map((voter) => {
+      const text = `${describeMember(voter)} has been slow for ${formatAge(voter.track.slowForMs ?? 0)}`;
+      return { purpose: 'failover', forMemberId: voter.id, due: true, dueAtMs: null, text, wantsFast: true };
+    });
 }
 
 function silentNeeds(situation: Situation): Need[] {

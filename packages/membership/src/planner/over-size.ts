@@ -33,8 +33,8 @@ export function planOverSize(situation: Situation): Step {
 }
 
 /**
- * Sorts by usefulness, the least useful first: silent, recovering, flapping, cut off from most voters, added for a voter
- * that stays after all, undersized, in the zone with most voters, furthest behind, newest. The leader is last among
+ * Sorts by usefulness, the least useful first: silent, recovering, flapping, cut off from most voters, slow, added for
+ * a voter that stays after all, undersized, in the zone with most voters, furthest behind, newest. The leader is last among
  * equals; among replicas, zone and ordinal come before that.
  */
 export function worstFirst(situation: Situation, voters: readonly MemberView[]): MemberView[] {
@@ -49,6 +49,7 @@ export function worstFirst(situation: Situation, voters: readonly MemberView[]):
     voter.answers ? 0 : (voter.track.silentSinceMs ?? 0),
     flappingUntil(voter, policy, nowMs) === null ? 1 : 0,
     -cutOffFrom(voter, situation.staying).length,
+    voter.slowByMs ? 0 : 1,
     standsIn(voter) ? 0 : 1,
     // Of two voters, the second was promoted to take the only vote, and removing it would repeat the move.
     situation.voters.length > 2 && isUndersized(view, voter, situation.voters) ? 0 : 1,

@@ -1,11 +1,14 @@
 /**
  * Swaps a voter that has been silent for `failoverAfterMs` with a ready learner in one joint step (rule 6). The number
  * of voters stays, one more of them answers, and the silent one catches up from its own log when it is back. A flapping
- * voter is swapped at its next silence, however short, since it would be back before the time is up.
+ * voter is swapped at its next silence, however short, since it would be back before the time is up. A voter that stays
+ * slow is swapped while it answers, but only with a learner that is fast and reaches the other voters.
  */
+
 import { formatDuration } from '../policy/duration.js';
+import { cutOffFrom } from '../rules/quorum.js';
 import { describeMember, findMember } from '../view/cluster-view.js';
-import type { Assignment, Readiness } from './assignment.js';
+import { type Assignment, lacksPace, type Readiness } from './assignment.js';
 import { holdMember, type Situation } from './situation.js';
 import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
 
@@ -25,7 +28,13 @@ function planOne(situation: Situation, { need, learner }: Assignment, readiness:
     const comes = learner.answers ? 'is to take its place' : 'was activated for its place, and has not begun yet';
     return hold(holdMember(voter, 'replacing', `${need.text}; ${describeMember(learner)} ${comes}`));
   }
-  if (voter.answers) {
+  const waits = (what: string): Step =>
+    hold(holdMember(voter, 'replacing', `${need.text}; ${describeMember(learner)} takes its place if it ${what}`));
+  if (need.wantsFast) {
+    if (lacksPace(situation, learner, need)) return waits('proves to be faster');
+    if (cutOffFrom(learner, situation.voters).some((other) => other !== voter))
+      return waits('reaches the other voters');
+  } else if (voter.answers) {
     const text = `${need.text}; ${describeMember(learner)} takes its place when it does so next`;
     return hold(holdMember(voter, 'flapping', text));
   }

@@ -7,11 +7,11 @@ export type AlarmKind =
   | 'flapping'
   /** A voter has been unreachable for `failoverAfterMs`, and nothing can take its place. */
   | 'no-replacement'
-  /** A learner or reader has made no progress for `learnerStallMs`. */
+  /** A learner or reader has made no progress for `learnerStallMs`, or a voter is `not-acknowledging`. */
   | 'stalled'
   /** A member was added and has never started. */
   | 'never-started'
-  /** A member answers, but stores no entries: see `MemberFault`. */
+  /** A member answers, but its disk stores no entries: see `MemberFault`. */
   | 'cannot-write'
   /** A member never votes again under its id. */
   | 'vote-lost';

@@ -39,6 +39,12 @@ export interface MemberHealth {
   readonly progressAtMs: number;
   /** How long the last finished catch-up round took; null before the first one. */
   readonly lastRoundMs: number | null;
+  /** How long the last two rounds took in which the member was close and stored entries. Idle rounds show no pace. */
+  readonly writeRoundsMs?: readonly number[];
+  /** Since when the member has been slow without a break; null or missing if it is not slow. */
+  readonly slowSinceMs?: number | null;
+  /** How long the member had been slow when it was last seen to lack entries. So it does not grow without writes. */
+  readonly slowForMs?: number;
   /** The present round ends when `match` reaches this index. */
   readonly roundTarget: number;
   readonly roundStartedAtMs: number;
@@ -65,6 +71,8 @@ export interface MemberObservation {
   readonly replication: ReplicationState;
   readonly match: number;
   readonly snapshot?: SnapshotProgress | null;
+  /** Whether the member is a voter that stores entries much later than the quorum does. */
+  readonly isSlow?: boolean;
 }
 
 export interface TrackContext {
@@ -92,6 +100,8 @@ export function trackMember(
     closeSinceMs: close ? (previous?.closeSinceMs ?? nowMs) : null,
     progressAtMs: close || hasProgress(previous, observation) ? nowMs : (previous?.progressAtMs ?? nowMs),
     ...trackRound(previous, observation, context.lastIndex, nowMs),
+    writeRoundsMs: trackWriteRounds(previous, observation, nowMs),
+    ...trackSlowness(previous, observation, context.lastIndex, nowMs),
     catchUp: trackCatchUp(previous, observation, context, nowMs),
     match: observation.match,
     snapshotSentBytes: observation.snapshot?.sentBytes ?? 0,
@@ -138,6 +148,30 @@ function trackRound(
   const { lastRoundMs, roundTarget, roundStartedAtMs } = previous;
   if (observation.match < roundTarget) return { lastRoundMs, roundTarget, roundStartedAtMs };
   return { lastRoundMs: nowMs - roundStartedAtMs, roundTarget: lastIndex, roundStartedAtMs: nowMs };
+}
+
+function trackWriteRounds(
+  previous: MemberHealth | undefined,
+  { answers, match }: MemberObservation,
+  nowMs: number,
+): readonly number[] {
+  if (previous === undefined || !answers) return [];
+  const { writeRoundsMs = [], closeSinceMs, roundStartedAtMs, roundTarget } = previous;
+  const wasClose = closeSinceMs !== null && closeSinceMs <= roundStartedAtMs;
+  const endsRound = match > previous.match && match >= roundTarget;
+  // Two are kept, since the last round of a burst may begin when its entries are nearly stored.
+  return wasClose && endsRound ? [...writeRoundsMs.slice(-1), nowMs - roundStartedAtMs] : writeRoundsMs;
+}
+
+function trackSlowness(
+  previous: MemberHealth | undefined,
+  { isSlow, match }: MemberObservation,
+  lastIndex: number,
+  nowMs: number,
+): Pick<MemberHealth, 'slowSinceMs' | 'slowForMs'> {
+  if (!isSlow) return { slowSinceMs: null, slowForMs: 0 };
+  const slowSinceMs = previous?.slowSinceMs ?? nowMs;
+  return { slowSinceMs, slowForMs: match < lastIndex ? nowMs - slowSinceMs : (previous?.slowForMs ?? 0) };
 }
 
 function trackCatchUp(

@@ -89,10 +89,13 @@ export function advanced(model: Model, nowMs: number): Model {
     const leaving = nowMs < (member.leavesUntilMs ?? Number.POSITIVE_INFINITY) ? (member.leaving ?? null) : null;
     const now = { ...member, leaving, ...(isInSync ? { ...IN_SYNC, match: model.lastIndex } : {}) };
     const track = trackMember(member.track, now, context, nowMs);
+    // Each member keeps its pace. One that was never measured is assumed to be fast.
+    const { slowForMs = 0, writeRoundsMs = [] } = member.track;
+    const pace = { slowForMs, writeRoundsMs: writeRoundsMs.length > 0 ? writeRoundsMs : [0] };
     // The observations between the two moments are left out: they would have seen progress, and short rounds.
     return {
       ...now,
-      track: member.answers ? { ...track, progressAtMs: nowMs, lastRoundMs: isInSync ? 0 : null } : track,
+      track: member.answers ? { ...track, ...pace, progressAtMs: nowMs, lastRoundMs: isInSync ? 0 : null } : track,
     };
   });
   return { ...model, members, nowMs };
