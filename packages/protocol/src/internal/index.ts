@@ -1,7 +1,7 @@
 // Code that Understudy's own packages share. It is not a public API, and may change in any release.
 // Browsers load it too, so it imports only types from `node:*`.
 export { backoffMs } from './backoff.js';
-export { binaryBytes, quotaUsage } from './byte-sizes.js';
+export { binaryBytes, parseSize, quotaUsage } from './byte-sizes.js';
 export {
   type ClusterHealth,
   clusterHealth,
@@ -34,4 +34,5 @@ export {
   runTask,
   type Task,
 } from './scheduler.js';
+export { whyUnexpanded } from './unexpanded-path.js';
 export { withTimeout } from './with-timeout.js';
