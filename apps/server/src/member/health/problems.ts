@@ -27,6 +27,8 @@ export function ownProblems(member: Member): Problem[] {
     problems.push(problemOf('auth-pending', self));
   // A reader needs no vote.
   if (ownFault(member.node) === 'vote-lost' && !member.isReader) problems.push(problemOf('vote-lost', self));
+  const syncMs = member.slowSyncMs?.();
+  if (syncMs !== undefined) problems.push(problemOf('disk-slow', self, `a sync takes ${(syncMs / 1000).toFixed(1)} s`));
   const shortage = member.isLearner ? member.memory.ownShortage() : null;
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
   if (identity.secondLeader) problems.push(problemOf('second-leader', self, identity.secondLeader.detail));
