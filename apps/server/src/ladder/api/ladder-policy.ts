@@ -3,6 +3,7 @@
 import { type CurrentPolicy, settingsAsText } from '@understudy/cluster/internal';
 import { LadderService, type PolicySetRequest, type PolicySetting, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
+import { sharedFlags } from '../../config/shared-flags.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
 import type { AddLadderMethod } from './ladder-service.js';
@@ -23,7 +24,7 @@ export function addPolicyMethods(add: AddLadderMethod, member: Member, { policy,
     if (changed) await set({ fields, reset: [], version: 0 }, call);
     return { header: member.header(), changed };
   };
-  add(methods.policyGet, async () => answer(), true);
+  add(methods.policyGet, async () => ({ ...answer(), sharedFlags: sharedFlags(member.config) }), true);
   add(methods.policySet, async (request, call) => {
     await set(request, call);
     return answer();
