@@ -5,11 +5,11 @@ import { connect as connectHttp2 } from 'node:http2';
 import type { LookupFunction } from 'node:net';
 import { askCluster } from '@understudy/cluster/internal';
 import { SUBPROTOCOL } from '@understudy/protocol';
-import { ClientPort, HostGuard } from '@understudy/rpc-server';
+import { ClientPort, forwardingBackend, HostGuard } from '@understudy/rpc-server';
 import { freePorts } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import { StandbyBackend } from '../src/forwarding/standby-backend.js';
+import { PORT_OPTIONS } from '../../../packages/rpc-server/test/ways.js';
 import { VERSION_REPORT } from '../src/version.js';
 import { startLoneServer } from './lone-server.js';
 
@@ -29,12 +29,11 @@ it('a member is asked for its cluster, and is forwarded HTTP/1.1, HTTP/2 and Web
   await standby.listen([url], [], guard, null);
   const deps = {
     guard,
-    targets: () => ['http://gone.test', 'http://lost.test', named(lone.clientUrl)],
-    tls: undefined,
+    targets: () => ['http://gone.test', 'http://lost.test', named(lone.clientUrl)].map((target) => new URL(target)),
     lookup,
-    onDefect: () => expect.unreachable(),
+    logger: { ...console, error: () => expect.unreachable() },
   };
-  standby.open(new StandbyBackend({ ...deps, redirectTarget: async () => null }, 'forward'), lone.services.probes);
+  standby.open(forwardingBackend(deps, { ...PORT_OPTIONS, mode: 'forward' }), lone.services.probes);
   const session = connectHttp2(url);
   const socket = new WebSocket(url, SUBPROTOCOL);
   onTestFinished(async () => {

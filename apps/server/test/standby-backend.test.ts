@@ -8,11 +8,11 @@ import {
   type ServerHttp2Session,
 } from 'node:http2';
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from 'node:net';
-import { ClientPort, HostGuard } from '@understudy/rpc-server';
+import { ClientPort, forwardingBackend, HostGuard } from '@understudy/rpc-server';
 import { freePorts, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { encodeFields, frame, PREFACE } from '../../../packages/rpc-server/test/http2-peer.js';
-import { StandbyBackend } from '../src/forwarding/standby-backend.js';
+import { PORT_OPTIONS } from '../../../packages/rpc-server/test/ways.js';
 import { VERSION_REPORT } from '../src/version.js';
 
 const PROBES = {
@@ -37,14 +37,9 @@ async function standby(mode: 'auto' | 'redirect' | 'forward', targets: readonly 
   const guard = new HostGuard({ ownHosts: [], extraHosts: [], origins: [] });
   const doors = new ClientPort(VERSION_REPORT);
   await doors.listen([url], [], guard, null);
-  const onDefect = (error: unknown): void => {
-    throw error;
-  };
-  const redirectTarget = async () => targets[0] ?? null;
-  doors.open(
-    new StandbyBackend({ guard, redirectTarget, targets: () => targets, tls: undefined, onDefect }, mode),
-    PROBES,
-  );
+  const logger = { ...console, error: (fields: object) => expect.soft(fields).toBeUndefined() };
+  const deps = { guard, logger, targets: () => targets.map((target) => new URL(target)) };
+  doors.open(forwardingBackend(deps, { ...PORT_OPTIONS, mode }), PROBES);
   ends.push(() => doors.close());
   return url;
 }
@@ -297,7 +292,7 @@ describe('the client port of a standby, over HTTP/2', () => {
       stream.on('error', () => undefined);
       stream.on('close', () => closed.push(path));
       stream.respond({ ':status': 200, 'content-type': 'application/grpc' });
-      stream.write('first');
+      stream.write('\0\0\0\0\x05first');
       if (path === '/cut') setImmediate(() => stream.destroy(new Error('cut')));
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -312,8 +307,7 @@ describe('the client port of a standby, over HTTP/2', () => {
     const cut = open.request({ ...GRPC, ':path': '/cut' });
     cut.on('error', () => undefined);
     cut.resume();
-    await new Promise((resolve) => cut.once('close', resolve));
-    expect(cut.rstCode).toBe(2);
+    expect((await once(cut, 'trailers'))[0]).toMatchObject({ 'grpc-status': '14' });
   });
 
   it('sends new calls to the new leader, and leaves the open ones where they are', async () => {

@@ -56,12 +56,13 @@ describe('a machine is a member', () => {
 });
 
 describe('a standby sends clients', () => {
-  it('to the leader first, then to other voters, then to learners; never to itself', () => {
+  it('to the leader first, then to other voters; never to a learner or to itself', () => {
     const members = [member(1), member(2, { isLearner: true }), member(3), member(4)];
     const urls = (...numbers: number[]) => numbers.map((number) => `http://n${number}:2379`);
-    expect(clientTargets(cluster(members, 3), [])).toEqual(urls(3, 1, 4, 2));
-    expect(clientTargets(cluster(members, 3), urls(3))).toEqual(urls(1, 4, 2));
-    expect(clientTargets(cluster(members), [])).toEqual(urls(1, 3, 4, 2));
+    expect(clientTargets(cluster(members, 3), [])).toEqual(urls(3, 1, 4));
+    expect(clientTargets(cluster(members, 3), urls(3))).toEqual(urls(1, 4));
+    expect(clientTargets(cluster(members), [])).toEqual(urls(1, 3, 4));
+    expect(clientTargets(cluster(members, 2), [])).toEqual(urls(2, 1, 3, 4));
     expect(clientTargets(cluster(members, 3), urls(1, 2), true)).toEqual(['http://n3:2380', 'http://n4:2380']);
   });
 

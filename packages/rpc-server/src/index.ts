@@ -13,7 +13,7 @@ export {
 } from './calls/service-table.js';
 export { shareTurn } from './calls/share-turn.js';
 export { type Streamable, StreamedList } from './calls/streamed-list.js';
-export type { GrpcServerOptions } from './grpc/grpc-server.js';
+export type { GrpcServerOptions } from './grpc/connection-options.js';
 export { closeWith, rawHttpResponse } from './http/closing-response.js';
 export { type DescriptorReserve, descriptorReserves } from './http/descriptor-reserve.js';
 export { FORWARDED_HEADER, wasForwarded } from './http/forwarded.js';
@@ -25,6 +25,11 @@ export { type BoundUrls, bindUrls, type Listen, listenOnSystem, listenOnUrls } f
 export { WebSocketRpcServer } from './http/websocket-server.js';
 export { onWebSocket, type UpgradeListener } from './http/websocket-upgrades.js';
 export { type ClientBackend, ClientPort } from './port/client-port.js';
+export {
+  type ForwardingBackendDeps,
+  type ForwardingBackendOptions,
+  forwardingBackend,
+} from './port/forwarding-backend.js';
 export { type HttpAnswer, type HttpRequest, type HttpRoute, HttpRoutes } from './port/http-routes.js';
 export type { NamedChecks } from './port/named-checks.js';
 export { answerProbe, type HealthQuestion, type ProbeSource } from './port/probes.js';

@@ -1,11 +1,19 @@
 import { once } from 'node:events';
-import { createServer as createHttp2Server, type ServerHttp2Stream, type ServerOptions } from 'node:http2';
+import {
+  createServer as createHttp2Server,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+  type ServerOptions,
+} from 'node:http2';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { expect, it, onTestFinished } from 'vitest';
-import type { HostGuard } from '../src/http/host-guard.js';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { HostGuard } from '../src/http/host-guard.js';
 import { Http2Forwarding } from '../src/index.js';
 import { answerOf, connectHttp2, openCall } from './raw-http2.js';
+
+const GRPC = { 'content-type': 'application/grpc' };
+const PLAIN = { 'content-type': 'text/plain' };
 
 async function listen(server: Server): Promise<string> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -18,8 +26,7 @@ async function forwarded(options: ServerOptions = {}) {
   const member = createHttp2Server(options);
   const target = new URL(await listen(member));
   const forwarding = new Http2Forwarding({
-    // Only requests with an origin use it.
-    guard: {} as HostGuard,
+    guard: new HostGuard({ ownHosts: [], extraHosts: [], origins: [] }),
     targets: () => [target],
     tls: undefined,
     verify: async () => true,
@@ -35,7 +42,7 @@ async function forwarded(options: ServerOptions = {}) {
   onTestFinished(() => session.destroy());
   return {
     session,
-    async open(path = '/call', headers = {}) {
+    async open(path = '/call', headers: IncomingHttpHeaders = PLAIN) {
       const near = openCall(session, { path }, headers);
       const [far, received] = (await once(member, 'call')) as [ServerHttp2Stream, object];
       return { near, far, received };
@@ -67,7 +74,7 @@ it.each(['client', 'member'])('a %s that does not read stops the sender, but no 
   const { near, far } = await open();
   far.respond();
   const [sender, receiver] = slow === 'client' ? [far, near.end()] : [near, far];
-  const body = Buffer.alloc(512 * 1024, 'abcdefg');
+  const body = Buffer.alloc(4 * 1024 * 1024, 'abcdefg');
   sender.end(body);
   for (let trip = 0; trip < 40; trip += 1) await roundTrip();
   expect(sender.writableLength).toBe(body.length);
@@ -84,24 +91,46 @@ it('an echo may be longer than all windows', async () => {
 
 const MESSAGE = Buffer.concat([Uint8Array.of(0, 0, 0, 1, 0), Buffer.alloc(256)]);
 
-/** The member sends a whole message and so many bytes of another, and disconnects. */
-async function lostAfter(bytes: number) {
-  const { open, session } = await forwarded();
-  const { near, far } = await open('/call', { 'content-type': 'application/grpc' });
-  far.respond();
-  far.write(Buffer.concat([MESSAGE, MESSAGE.subarray(0, bytes)]));
-  await once(near, 'data');
-  far.session?.destroy();
-  return new Promise((resolve) => {
-    near.on('error', () => undefined).on('trailers', (trailers) => resolve(`status ${trailers['grpc-status']}`));
-    session.on('close', () => resolve('a lost connection'));
-  });
-}
+type Loss = (far: ServerHttp2Stream) => unknown;
 
-it.each([
-  [0, 'status 14'],
-  [3, 'a lost connection'],
-  [100, 'a lost connection'],
-])('if the member is lost after %i bytes of a message, the client sees %s', async (bytes, outcome) => {
-  expect(await lostAfter(bytes)).toBe(outcome);
+const endWith =
+  (trailers: IncomingHttpHeaders): Loss =>
+  (far) =>
+    far.once('wantTrailers', () => far.sendTrailers(trailers)).end();
+
+describe.each<[string, Loss]>([
+  ['disconnects', (far) => far.session?.destroy()],
+  ['resets the stream with an internal error', (far) => far.destroy(new Error('lost'))],
+  ['sends UNAVAILABLE', endWith({ 'grpc-status': '14' })],
+  ['sends no trailers', endWith({})],
+  ['sends trailers without a status', endWith({ a: 'b' })],
+])('if the member or its proxy %s', (_, lose) => {
+  it.each([
+    [0, 'status 14'],
+    [3, 'a lost connection'],
+    [100, 'a lost connection'],
+  ])('after %i bytes of a message, the client sees %s', async (bytes, outcome) => {
+    const { open, session } = await forwarded();
+    const { near, far } = await open('/call', GRPC);
+    far.respond(GRPC, { waitForTrailers: true });
+    far.write(Buffer.concat([MESSAGE, MESSAGE.subarray(0, bytes)]));
+    await once(near, 'data');
+    lose(far);
+    const seen = new Promise((resolve) => {
+      near.on('trailers', (trailers) => resolve(`status ${trailers['grpc-status']}`));
+      session.on('close', () => resolve('a lost connection'));
+    });
+    expect(await seen).toBe(outcome);
+  });
 });
+
+it.each([502, 400, 200, 204])(
+  "a proxy's page with the status %i reaches a gRPC client as UNAVAILABLE",
+  async (status) => {
+    const { near, far } = await (await forwarded()).open('/call', GRPC);
+    far.respond({ ':status': status, 'content-type': 'text/html' });
+    if (far.writable) far.end('<html>');
+    const { trailers } = await answerOf(near.end());
+    expect(trailers).toMatchObject({ 'grpc-status': '14', 'grpc-message': expect.stringContaining(`HTTP ${status}`) });
+  },
+);

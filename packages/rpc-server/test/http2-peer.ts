@@ -1,5 +1,6 @@
 /** A client of HTTP/2 that writes any frames it likes, on a connection in memory, and keeps what the server says. */
 import { type Duplex, duplexPair } from 'node:stream';
+import { refuseLargeHeaders } from '../src/grpc/admit-call.js';
 import { encodeFields } from '../src/http2/hpack-encoder.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../src/http2/http2-connection.js';
 import { FrameReader, PREFACE } from '../src/http2/http2-frames.js';
@@ -97,7 +98,7 @@ export class Http2Peer implements Http2Host {
     this.streams.push({ stream, headers });
     this.serve(stream, headers);
   }
-  onPing(): void {}
+  readonly onLargeHeaders = refuseLargeHeaders;
   onDefect(error: unknown): void {
     this.defects.push(error);
   }

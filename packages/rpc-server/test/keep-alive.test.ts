@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { KeepAlive } from '../src/grpc/keep-alive.js';
+import { KeepAlive } from '../src/http2/keep-alive.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

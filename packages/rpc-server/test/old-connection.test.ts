@@ -1,7 +1,7 @@
 // A connection that has carried a billion calls, and times beyond those of a timer.
 import { once } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
-import { KeepAlive } from '../src/grpc/keep-alive.js';
+import { KeepAlive } from '../src/http2/keep-alive.js';
 import { frame, Http2Peer, REQUEST } from './http2-peer.js';
 
 const HEADERS = 1;

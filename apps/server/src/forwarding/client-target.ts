@@ -2,9 +2,9 @@
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 
 /**
- * Client URLs in the order in which they are to be tried, one per member: the leader, other voters, learners. Empty if
- * no member is known. The others are for a leader that has just failed. The standby's own URLs are left out,
- * and so are unix sockets. With `atPeerPorts`, the same members by their peer URLs.
+ * Client URLs in the order in which they are to be tried, one per voter, the leader's first. The others are for a leader
+ * that has just failed. Learners are left out, since they may refuse writes; so are the standby's own URLs, and unix
+ * sockets. With `atPeerPorts`, the same members by their peer URLs.
  */
 export function clientTargets(
   cluster: ClusterReport | null,
@@ -12,9 +12,11 @@ export function clientTargets(
   atPeerPorts = false,
 ): string[] {
   if (cluster === null) return [];
-  const rank = ({ id, isLearner }: MemberView): number => (id === cluster.leaderId ? 0 : isLearner ? 2 : 1);
-  return [...cluster.members]
-    .sort((a, b) => rank(a) - rank(b))
+  const leads = ({ id }: MemberView): boolean => id === cluster.leaderId;
+  // A report may still list a new leader as a learner.
+  return cluster.members
+    .filter((member) => leads(member) || !member.isLearner)
+    .sort((a, b) => Number(leads(b)) - Number(leads(a)))
     .flatMap(({ clientUrls, peerUrls }) => {
       const url = clientUrls.find((url) => url.startsWith('http') && !ownClientUrls.includes(url));
       return url === undefined ? [] : atPeerPorts ? peerUrls.slice(0, 1) : [url];

@@ -9,9 +9,10 @@ import {
   answerProbe,
   type ClientBackend,
   ClientPort,
+  type DescriptorReserve,
+  forwardingBackend,
   type HttpRoutes,
   type ProbeSource,
-  RedirectTargets,
 } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
@@ -23,7 +24,7 @@ import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';
 import { keepLastResult } from './last-result.js';
-import { StandbyBackend } from './standby-backend.js';
+import { portOptions } from './port-options.js';
 import { TargetVerifier } from './target-verifier.js';
 import { LIVENESS_TIMEOUT_MS, UnreachableMembers } from './unreachable-members.js';
 
@@ -58,9 +59,10 @@ export class ForwardingPort extends ClientPort {
   readonly verify: TargetVerifier['verify'];
   readonly #logger: Logger;
   readonly #network: Network;
+  readonly #reserve: DescriptorReserve;
   #livenessMs = LIVENESS_TIMEOUT_MS;
   readonly #unreachable = new UnreachableMembers();
-  #forwarder: StandbyBackend | null = null;
+  #forwarder: ClientBackend | null = null;
   #source: ClusterSource | null = null;
   /** The standby that this machine is, or was last. */
   #standby: Pick<StandbyLoop, 'registration'> | null = null;
@@ -72,11 +74,13 @@ export class ForwardingPort extends ClientPort {
     const atPeerPorts = this.#network.connectAsClient !== undefined;
     return clientTargets(cluster, shunnedUrls, atPeerPorts);
   });
+  readonly #parse = keepLastResult((...urls: string[]) => urls.map((url) => new URL(url)));
 
-  constructor(logger: Logger, network: Network, peerDial: () => Dial, routes?: HttpRoutes) {
+  constructor(logger: Logger, network: Network, peerDial: () => Dial, reserve: DescriptorReserve, routes?: HttpRoutes) {
     super(VERSION_REPORT, undefined, routes);
     this.#logger = logger;
     this.#network = network;
+    this.#reserve = reserve;
     this.verify = new TargetVerifier({ logger, peerDial, cluster: () => this.cluster }).verify;
   }
 
@@ -119,23 +123,21 @@ export class ForwardingPort extends ClientPort {
     this.#livenessMs = peerTimeoutMs(config, LIVENESS_TIMEOUT_MS);
     this.#source = source;
     if (this.#forwarder !== null) return;
-    const verified = verifiedBy(this.verify, this.dial);
-    const redirects = new RedirectTargets(this.dial.tls, verified);
-    this.#forwarder = new StandbyBackend(
+    this.#forwarder = forwardingBackend(
       {
         guard: hostGuard(config, this.machineUrls),
-        ...verified,
+        logger: this.#logger,
+        reserve: this.#reserve,
+        ...verifiedBy(this.verify, this.dial),
         tls: this.dial.tls,
         routes: this.routes,
-        targets: () => this.targets(),
+        targets: () => this.#parse(...this.targets()),
         servesDirectly: () => this.#member !== null && this.#source?.votes === true,
         standby: () => this.#standby?.registration ?? '1',
-        redirectTarget: () => redirects.choose(this.targets()),
         onConnection: (target, connection) => this.#unreachable.track(target, connection),
         outage: () => this.#source?.outage ?? null,
-        onDefect: (err) => this.#logger.error({ err }, 'a call could not be forwarded because of an internal error'),
       },
-      config.standbyMode,
+      { ...portOptions(config), mode: config.standbyMode },
     );
   }
 

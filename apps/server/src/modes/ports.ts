@@ -26,12 +26,11 @@ interface PortsDeps {
   readonly routes: Readonly<Record<string, HttpRoute>> | undefined;
 }
 
-type Reserves = ReturnType<typeof descriptorReserves>;
-
 export class Ports {
   readonly peer: PeerPort;
   readonly client: ForwardingPort;
   readonly #deps: PortsDeps;
+  readonly #reserves: ReturnType<typeof descriptorReserves>;
   /** Once the ports are bound, it has the URLs as they are served. */
   #config: Config;
   readonly #certificates: TlsCertificates[] = [];
@@ -40,30 +39,36 @@ export class Ports {
     const { logger, environment, routes } = deps;
     this.#deps = deps;
     this.#config = config;
+    this.#reserves = descriptorReserves(logger);
     const machineUrls = (): string[] => [...this.#config.advertiseClientUrls, ...this.client.machineUrls()];
     const paths = withConsole(routes, config, machineUrls);
     const ownRoutes = paths && new HttpRoutes({ guard: hostGuard(config), logger }, paths, config.maxRequestBytes);
     this.peer = new PeerPort(environment.network, secretsIn(config.clusterSecret));
-    this.client = new ForwardingPort(logger, environment.network, () => this.peer.dial, ownRoutes);
+    this.client = new ForwardingPort(
+      logger,
+      environment.network,
+      () => this.peer.dial,
+      this.#reserves.clients,
+      ownRoutes,
+    );
   }
 
   /** Resolves with the configuration that has the ports which the system chose. */
   async listen(): Promise<Config> {
     const config = this.#config;
-    const reserves = descriptorReserves(this.#deps.logger);
-    const listenPeerUrls = await this.#listenForPeers(reserves);
+    const listenPeerUrls = await this.#listenForPeers();
     const served = await this.client.listen(
       config.listenClientUrls,
       config.listenMetricsUrls,
       hostGuard(config),
       await this.#loadCertificates(config.clientTls, ''),
-      reserves,
+      this.#reserves,
       this.#deps.environment.network.listen,
     );
     this.#config = withServedUrls(config, {
       listenPeerUrls,
       listenClientUrls: served.client,
-      listenClientHttpUrls: await this.#listenForHttp(reserves),
+      listenClientHttpUrls: await this.#listenForHttp(),
       listenMetricsUrls: served.metrics,
     });
     return this.#config;
@@ -82,11 +87,11 @@ export class Ports {
     return certificates;
   }
 
-  async #listenForPeers(reserves: Reserves): Promise<readonly string[]> {
+  async #listenForPeers(): Promise<readonly string[]> {
     const { logger, environment } = this.#deps;
     const { peerTls, listenPeerUrls } = this.#config;
     const tls = await this.#loadCertificates(peerTls, 'peer-');
-    const listen = (urls: readonly string[]) => this.peer.listen(urls, tls, reserves.members);
+    const listen = (urls: readonly string[]) => this.peer.listen(urls, tls, this.#reserves.members);
     const former = await formerPeerUrls(this.#config, environment.disk);
     if (former === null) return listen(listenPeerUrls);
     return listen(former).catch(() => {
@@ -98,11 +103,11 @@ export class Ports {
     });
   }
 
-  async #listenForHttp(reserves: Reserves): Promise<readonly string[]> {
+  async #listenForHttp(): Promise<readonly string[]> {
     const { logger, environment } = this.#deps;
     const { listenClientHttpUrls: urls, clientHttpUrlsImplied } = this.#config;
     try {
-      return await this.client.listenAlso(urls, reserves, environment.network.listen);
+      return await this.client.listenAlso(urls, this.#reserves, environment.network.listen);
     } catch (error) {
       if (!(error instanceof PortError) || !clientHttpUrlsImplied) throw error;
       logger.warn({ urls }, 'loopback is not served, since its port is taken; give understudyctl --endpoints');

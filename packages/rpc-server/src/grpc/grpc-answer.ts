@@ -1,6 +1,7 @@
 /** The header blocks of gRPC answers: before the messages, after them, and instead of them. */
-import { encodeGrpcStatusText, type RpcStatus } from '@understudy/protocol';
+import { encodeGrpcStatusText, type RpcStatus, StatusCode } from '@understudy/protocol';
 import { encodeFields } from '../http2/hpack-encoder.js';
+import type { Http2Stream } from '../http2/http2-stream.js';
 import { ACCEPTED_ENCODINGS } from './grpc-request.js';
 
 const FIELDS = { ':status': '200', 'content-type': 'application/grpc' } as const;
@@ -12,8 +13,14 @@ export const OK_TRAILERS = encodeFields({ 'grpc-status': '0' });
 
 export type Status = Pick<RpcStatus, 'code' | 'text'>;
 
-export function trailersOf(status: Status): Uint8Array {
-  return encodeFields(statusFields(status));
+/**
+ * Ends an answer with an error, however much of it was sent. Clients report a status within a message as an internal
+ * error, and so they do most resets. So if they are to retry, they lose the connection instead.
+ */
+export function failAnswer(stream: Http2Stream, status: Status, isWithinMessage: boolean): void {
+  if (!stream.headersSent) stream.sendHeaders(trailersOnly(status), true);
+  else if (isWithinMessage && status.code === StatusCode.UNAVAILABLE) stream.connection.disconnect();
+  else stream.end(encodeFields(statusFields(status)));
 }
 
 /** An answer that consists of a status only. */

@@ -15,7 +15,7 @@ import { startDeadline } from '../calls/deadline-timer.js';
 import { toRpcError } from '../calls/errors.js';
 import type { Call, Caller } from '../calls/service-table.js';
 import type { Http2Stream, StreamListener } from '../http2/http2-stream.js';
-import { OK_TRAILERS, type Status, trailersOf, trailersOnly } from './grpc-answer.js';
+import { failAnswer, OK_TRAILERS, type Status } from './grpc-answer.js';
 import type { GrpcConnection } from './grpc-connection.js';
 import type { GrpcHeaders } from './grpc-request.js';
 
@@ -80,6 +80,8 @@ export abstract class GrpcCall implements Call, StreamListener {
 
   /** True if nothing more is expected from the client: a whole request has arrived, or the call is over. */
   abstract get settled(): boolean;
+  /** True if a message of the answer is sent only in part. */
+  protected abstract get isWithinMessage(): boolean;
   protected abstract onMessage(payload: Uint8Array): void;
   protected abstract onHalfClose(): void;
   /** The caller disconnected, or its deadline has passed. Called at most once. */
@@ -94,8 +96,8 @@ export abstract class GrpcCall implements Call, StreamListener {
   /** The status to end with; undefined is success. */
   protected finish(status: Status | undefined): void {
     this.over = true;
-    if (status !== undefined && !this.stream.headersSent) this.stream.sendHeaders(trailersOnly(status), true);
-    else this.stream.end(status === undefined ? OK_TRAILERS : trailersOf(status));
+    if (status === undefined) this.stream.end(OK_TRAILERS);
+    else failAnswer(this.stream, status, this.isWithinMessage);
   }
 
   protected logDefect(error: unknown): void {

@@ -2,15 +2,14 @@
 import type { Duplex } from 'node:stream';
 import { etcdErrors, findMethodByPath, IdTable, RpcError, StatusCode } from '@understudy/protocol';
 import { addressOf } from '../http/abuse-log.js';
-import { encodeFields } from '../http2/hpack-encoder.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../http2/http2-connection.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
+import { admitCall, refuseLargeHeaders, refuseWithText } from './admit-call.js';
 import { trailersOnly } from './grpc-answer.js';
 import type { GrpcCall } from './grpc-call.js';
-import { isGrpcContentType, readGrpcHeaders } from './grpc-request.js';
+import { type GrpcHeadersOrRefusal, isGrpcRequest, readGrpcHeaders } from './grpc-request.js';
 import type { GrpcServer } from './grpc-server.js';
-import { KeepAlive } from './keep-alive.js';
 import { shapesOf } from './shapes.js';
 import { StreamingCall } from './streaming-call.js';
 import { UnaryCall } from './unary-call.js';
@@ -20,9 +19,6 @@ const MAX_HELD_BYTES = 64 * 1024 * 1024;
 /** Calls that were taken before that much waited are answered, but not for ever: a turn may bring thousands. */
 const MAX_UNREAD_BYTES = 2 * MAX_HELD_BYTES;
 
-const UNSUPPORTED_MEDIA = encodeFields({ ':status': '415', 'content-type': 'text/plain; charset=utf-8' });
-const UNSUPPORTED_MEDIA_TEXT = Buffer.from('gRPC has the content type application/grpc\n');
-
 export class GrpcConnection implements Http2Host {
   readonly server: GrpcServer;
   /** The name in the client's certificate, if the client had to show one. */
@@ -30,7 +26,6 @@ export class GrpcConnection implements Http2Host {
   readonly client: string;
   readonly shapes: readonly object[];
   readonly #connection: Http2Connection;
-  readonly #keepAlive: KeepAlive;
   readonly #maxCalls: number;
   readonly #calls = new IdTable<GrpcCall>();
   /**
@@ -48,7 +43,6 @@ export class GrpcConnection implements Http2Host {
     this.commonName = commonName;
     this.#maxCalls = options.maxConcurrentStreams;
     this.#connection = new Http2Connection(socket, this, options);
-    this.#keepAlive = new KeepAlive(this.#connection, server.options);
     this.shapes = shapesOf(this, this.#connection);
   }
 
@@ -115,12 +109,14 @@ export class GrpcConnection implements Http2Host {
 
   onStream(stream: Http2Stream, headers: HeaderMap): void {
     const path = headers[':path'] ?? '';
-    if (headers[':method'] !== 'POST' || !isGrpcContentType(headers['content-type'])) {
-      if (headers[':method'] === 'POST' && findMethodByPath(path) !== undefined) refuseMedia(stream);
+    if (!isGrpcRequest(headers)) {
+      if (headers[':method'] === 'POST' && findMethodByPath(path) !== undefined)
+        refuseWithText(stream, 415, 'gRPC has the content type application/grpc');
       else this.server.serveHttp(stream, headers, this.client);
       return;
     }
-    const head = this.#refusal(headers) ?? readGrpcHeaders(path, headers);
+    if (!admitCall(this.server.guard, stream, headers)) return;
+    const head = this.#refusal() ?? readGrpcHeaders(path, headers);
     if (!head.ok) {
       stream.sendHeaders(trailersOnly(head.status), true);
       return;
@@ -137,26 +133,16 @@ export class GrpcConnection implements Http2Host {
     }
   }
 
-  onPing(): void {
-    this.#keepAlive.pinged(this.#calls.size > 0);
-  }
+  readonly onLargeHeaders = refuseLargeHeaders;
 
   onClose(reason: string | null): void {
-    this.#keepAlive.stop();
     this.server.forget(this);
     if (reason !== null) this.server.abuseLog.log(this.client, reason);
   }
 
-  #refusal(headers: HeaderMap): ReturnType<GrpcServer['refuseOrigin']> {
+  #refusal(): GrpcHeadersOrRefusal | null {
     const tooMuch =
       this.#calls.size + this.#detached >= this.#maxCalls || this.#connection.output.pendingBytes > MAX_HELD_BYTES;
-    return tooMuch ? { ok: false, status: etcdErrors.tooManyRequests } : this.server.refuseOrigin(headers);
+    return tooMuch ? { ok: false, status: etcdErrors.tooManyRequests } : null;
   }
-}
-
-/** Refuses a request at a gRPC path that is not gRPC. */
-function refuseMedia(stream: Http2Stream): void {
-  stream.sendHeaders(UNSUPPORTED_MEDIA);
-  stream.sendData(UNSUPPORTED_MEDIA_TEXT);
-  stream.end();
 }

@@ -40,6 +40,10 @@ export function isGrpcContentType(type: string | undefined): boolean {
   return type === 'application/grpc' || (type !== undefined && /^application\/grpc(\+proto)?(;|$)/i.test(type));
 }
 
+export function isGrpcRequest(headers: HeaderMap): boolean {
+  return headers[':method'] === 'POST' && isGrpcContentType(headers['content-type']);
+}
+
 export function readGrpcHeaders(path: string, headers: HeaderMap): GrpcHeadersOrRefusal {
   const method = findMethodByPath(path);
   if (method === undefined) return refuse(StatusCode.UNIMPLEMENTED, unknownMethodText(path));

@@ -14,10 +14,16 @@ export class LongMessageSender {
   readonly #stream: Http2Stream;
   /** Continues when the client takes more. */
   #goOn: (() => void) | null = null;
+  /** The rest of the message that has been begun. */
+  #unsentBytes = 0;
 
   constructor(session: GrpcConnection, stream: Http2Stream) {
     this.#session = session;
     this.#stream = stream;
+  }
+
+  get isWithinMessage(): boolean {
+    return this.#unsentBytes > 0;
   }
 
   /** To be called when the stream can take more, and when the call is over. */
@@ -41,9 +47,11 @@ export class LongMessageSender {
       owed = pieces.bytes - pieces.streamedBytes;
       this.#session.owes(owed);
       if (!this.#stream.headersSent) this.#stream.sendHeaders(HEADERS);
+      this.#unsentBytes = pieces.bytes;
       let hasRoom = this.#stream.sendData(grpcPrefix(pieces.bytes));
       for await (const piece of scheduled(this.#session, pieces.encoded())) {
         if (isOver()) return false;
+        this.#unsentBytes -= piece.length;
         hasRoom = this.#stream.sendData(piece);
         this.#session.sent(piece.length);
         if (!hasRoom) await this.#writable();

@@ -34,6 +34,10 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
     return this.over || this.method.kind !== 'server-stream' || this.#messages > 0;
   }
 
+  protected override get isWithinMessage(): boolean {
+    return this.#long.isWithinMessage;
+  }
+
   send(message: object): boolean {
     if (this.over) return false;
     const frame = this.#order.busy ? null : lastFrame.reuse(this.method.output, message);

@@ -16,6 +16,10 @@ export class UnaryCall extends GrpcCall {
     return this.#asked || this.over;
   }
 
+  protected override get isWithinMessage(): boolean {
+    return this.#long?.isWithinMessage === true;
+  }
+
   override onWritable(): void {
     this.#long?.resume();
   }

@@ -63,6 +63,13 @@ export class DescriptorReserve {
     });
   }
 
+  /** Closes an outgoing connection as soon as it is open, if it has a reserved descriptor. */
+  protectDial(socket: Socket): void {
+    socket.once('connect', () => {
+      if (!this.admits(descriptorOf(socket, this.#logger))) socket.destroy();
+    });
+  }
+
   /** Whether a connection with this descriptor may stay. */
   admits(descriptor: number): boolean {
     const now = performance.now();

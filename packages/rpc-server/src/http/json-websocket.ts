@@ -13,11 +13,10 @@ import type { RpcTarget, StreamHandler, StreamSink } from '../calls/service-tabl
 import { clientOf } from './http-request.js';
 import { decodeJson } from './json-bytes.js';
 import { jsonCall } from './json-call.js';
+import { enableTcpKeepAlive } from './tcp-keep-alive.js';
 
 /** If more than this waits, the sender has to pause. */
 const HIGH_WATER_BYTES = 64 * 1024;
-/** TCP keep-alive detects clients that are gone without closing. */
-const KEEP_ALIVE_MS = 30_000;
 
 /** Returns a function that ends the stream. */
 export function serveJsonSocket(
@@ -28,7 +27,7 @@ export function serveJsonSocket(
 ): (error: unknown) => void {
   let handler: StreamHandler | null = null;
   const answers = new SocketAnswers(method, socket, clientOf(request), () => handler?.onDrain());
-  request.socket.setKeepAlive(true, KEEP_ALIVE_MS);
+  enableTcpKeepAlive(request.socket);
   // An error is followed by 'close', which is handled.
   socket.on('error', () => undefined);
   socket.on('close', () => handler?.onClose());

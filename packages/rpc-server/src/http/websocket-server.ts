@@ -26,6 +26,7 @@ import type { Logger } from '../calls/logger.js';
 import { scheduled } from '../calls/scheduled-pieces.js';
 import type { Call, RpcTarget, StreamHandler } from '../calls/service-table.js';
 import { AbuseLog, addressOf } from './abuse-log.js';
+import { admitUpgrade } from './admit-request.js';
 import { closeWith, rawHttpResponse } from './closing-response.js';
 import { forwardedBy } from './forwarded.js';
 import type { HostGuard } from './host-guard.js';
@@ -56,6 +57,8 @@ export interface WebSocketRpcServerDeps {
   readonly guard: HostGuard;
   /** The ids of this member and its cluster, which are sent to every client. */
   readonly member: AnsweringMember;
+  /** See `RpcBackendDeps`. */
+  readonly refusesWrites?: (() => boolean) | undefined;
 }
 
 /** The same for all calls of a connection. */
@@ -100,12 +103,7 @@ export class WebSocketRpcServer {
   }
 
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, commonName?: string): void {
-    const { host, origin } = request.headers;
-    const verdict = this.#deps.guard.check(host, origin);
-    if (!verdict.ok) {
-      closeWith(socket, rawHttpResponse('403 Forbidden', verdict.text));
-      return;
-    }
+    if (!admitUpgrade(this.#deps.guard, request, socket)) return;
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
     if (!offered.includes(SUBPROTOCOL)) {
       const method = findMethodByHttpPath(pathOf(request));
@@ -142,7 +140,7 @@ export class WebSocketRpcServer {
   }
 
   #open(socket: WebSocket, client: string, from: Origin): void {
-    const { member, dispatcher } = this.#deps;
+    const { member, dispatcher, refusesWrites } = this.#deps;
     const session: ServerSession = new ServerSession(
       {
         transport: this.#transport(socket, client, () => session.drained()),
@@ -155,6 +153,8 @@ export class WebSocketRpcServer {
     socket.binaryType = 'nodebuffer';
     socket.on('message', (frame: Buffer, isBinary: boolean) => {
       connection.silentPings = 0;
+      // A standby passes on the bytes of a WebSocket unread, so it cannot move the client to another member itself.
+      if (from.forwardedBy !== undefined && refusesWrites?.()) session.goaway('this member takes no writes');
       if (isBinary) session.receive(frame);
       else socket.close(CLOSE_PROTOCOL_ERROR, 'frames are binary');
     });

@@ -38,6 +38,8 @@ export class HeaderList {
 
   add(name: string, value: string): void {
     this.#bytes += name.length + value.length + FIELD_OVERHEAD_BYTES;
+    // The content type decides in which form a list that is too large is refused.
+    if (this.tooLarge && name === 'content-type') this.map[name] = value;
     if (this.tooLarge || this.malformed !== null) return;
     if (name.charCodeAt(0) === 0x3a) this.#addPseudo(name, value);
     else this.#addRegular(name, value);

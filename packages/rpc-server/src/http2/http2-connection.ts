@@ -10,17 +10,18 @@ import type { Duplex } from 'node:stream';
 import { MAX_TIMER_MS } from '../calls/deadline-timer.js';
 import { EndedStreams } from './ended-streams.js';
 import type { HeaderList } from './header-list.js';
-import { encodeFields } from './hpack-encoder.js';
 import { Http2Endpoint, LAST_STREAM_IDS, type ReceiveLimits } from './http2-endpoint.js';
 import { ConnectionError, ErrorCode, protocolError } from './http2-errors.js';
 import { Setting } from './http2-frames.js';
 import { Http2Stream } from './http2-stream.js';
+import { KeepAlive, type KeepAliveOptions } from './keep-alive.js';
 import { type HeaderMap, isMalformedRequest } from './request-headers.js';
 
 export interface Http2Host {
   /** A new request; the host must set the stream's listener before it returns, and must not throw. */
   onStream(stream: Http2Stream, headers: HeaderMap): void;
-  onPing(): void;
+  /** A new request whose headers exceed the limit, so that some are missing. The host must refuse it. */
+  onLargeHeaders(stream: Http2Stream, headers: HeaderMap): void;
   /** The connection and its streams are closed. Called once; `reason` is set if the client broke the protocol. */
   onClose(reason: string | null): void;
   /** An internal error, not caused by the client. */
@@ -31,23 +32,30 @@ export interface Http2Options extends ReceiveLimits {
   readonly maxConcurrentStreams: number;
   /** How long the client may take to send its settings. */
   readonly handshakeTimeoutMs: number;
+  /** Without it, the client is never pinged, and only the flood limit applies to its own pings. */
+  readonly keepAlive?: KeepAliveOptions | undefined;
 }
 
 const MAX_STREAM_ID = 2 ** 31 - 1;
+/** More than the refusal refills. */
+const LARGE_HEADERS_COST = 20;
 const PING_BODY = new Uint8Array(8);
-const TOO_LARGE = encodeFields({ ':status': '431' });
+/** A client that resets a stream after this time has waited for the answer, as for a deadline. That is no flood. */
+const RAPID_RESET_MS = 50;
 
 export class Http2Connection extends Http2Endpoint {
   readonly #host: Http2Host;
   readonly #options: Http2Options;
   readonly #ended = new EndedStreams();
   readonly #handshake: NodeJS.Timeout;
+  readonly #keepAlive: KeepAlive | undefined;
 
   constructor(socket: Duplex, host: Http2Host, options: Http2Options) {
     super('server', socket, options);
     this.#host = host;
     this.#options = options;
     this.#handshake = setTimeout(() => socket.destroy(), Math.min(options.handshakeTimeoutMs, MAX_TIMER_MS));
+    this.#keepAlive = options.keepAlive && new KeepAlive(this, options.keepAlive);
     this.sendSettings([Setting.MAX_CONCURRENT_STREAMS, options.maxConcurrentStreams]);
   }
 
@@ -83,6 +91,7 @@ export class Http2Connection extends Http2Endpoint {
       return;
     }
     if (streamId <= this.lastStreamId) {
+      this.floodLimit.add(1);
       this.onLateFrame(streamId);
       if (!endStream || !headers.isTrailers) throw protocolError(`a request on stream ${streamId}, which has ended`);
       return;
@@ -104,9 +113,10 @@ export class Http2Connection extends Http2Endpoint {
     const { streamWindowBytes } = this.#options;
     const stream = new Http2Stream(this, streamId, this.peerStreamWindow, streamWindowBytes, headers.contentLength);
     this.streams.add(stream);
+    stream.openedMs = performance.now();
     if (headers.tooLarge) {
-      this.floodLimit.add(1);
-      stream.sendHeaders(TOO_LARGE, true);
+      this.floodLimit.add(LARGE_HEADERS_COST);
+      this.#host.onLargeHeaders(stream, headers.map);
       return;
     }
     this.guarded(() => this.#host.onStream(stream, headers.map));
@@ -125,7 +135,7 @@ export class Http2Connection extends Http2Endpoint {
 
   onReset(streamId: number, code: ErrorCode): void {
     const stream = this.known(streamId);
-    this.floodLimit.add(1);
+    if (stream === undefined || performance.now() - stream.openedMs < RAPID_RESET_MS) this.floodLimit.add(1);
     this.#ended.add(streamId);
     if (stream !== undefined) this.closeStream(stream, code);
   }
@@ -142,12 +152,11 @@ export class Http2Connection extends Http2Endpoint {
 
   override onPing(body: Buffer, ack: boolean): void {
     super.onPing(body, ack);
-    if (!ack) this.#host.onPing();
+    if (!ack) this.#keepAlive?.pinged(this.streams.size > 0);
   }
 
   /** A frame for a stream that has ended. That is an error only if the client itself had ended the stream. */
   protected onLateFrame(streamId: number): void {
-    this.floodLimit.add(1);
     if (!this.#ended.has(streamId)) return;
     throw new ConnectionError(ErrorCode.STREAM_CLOSED, `a frame on stream ${streamId} after its end`);
   }
@@ -158,6 +167,7 @@ export class Http2Connection extends Http2Endpoint {
 
   protected onClose(reason: string | null): void {
     clearTimeout(this.#handshake);
+    this.#keepAlive?.stop();
     this.#host.onClose(reason);
   }
 

@@ -5,7 +5,7 @@
  */
 import type { Duplex } from 'node:stream';
 import { IdTable } from '@understudy/protocol';
-import { FloodLimit } from './flood-limit.js';
+import { FloodLimit, TINY_BYTES } from './flood-limit.js';
 import type { HeaderList } from './header-list.js';
 import { ConnectionError, ErrorCode, protocolError } from './http2-errors.js';
 import {
@@ -20,22 +20,24 @@ import { type Http2Events, Http2Input } from './http2-input.js';
 import { Http2Output } from './http2-output.js';
 import type { Http2Stream } from './http2-stream.js';
 import { ReadPace } from './read-pace.js';
+import { type InitialWindows, ReceiveWindows } from './receive-windows.js';
 
-export interface ReceiveLimits {
+export interface ReceiveLimits extends InitialWindows {
   /** The sum of names and values, plus 32 for each field. */
   readonly maxHeaderListBytes: number;
-  /** The receive window of a stream. */
-  readonly streamWindowBytes: number;
-  /** The receive window of the connection, for all streams together. */
-  readonly connectionWindowBytes: number;
 }
 
 /** Stream ids end at 2^31, after a day of a busy client. From here on it needs a new connection. */
 export const LAST_STREAM_IDS = 2 ** 31 - 2 ** 16;
 const SETTINGS_COST = 20;
+/** Changing the windows of so many streams is as much work as one frame. */
+const STREAMS_PER_COST = 64;
+/** How long open requests may go on after `disconnect`. */
+export const DISCONNECT_MS = 500;
 
 export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> implements Http2Events {
   readonly output: Http2Output;
+  readonly windows: ReceiveWindows;
   protected readonly floodLimit = new FloodLimit();
   protected readonly streams = new IdTable<Stream>();
   /** The highest id that the client has used. */
@@ -49,8 +51,7 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
   readonly #input: Http2Input;
   readonly #pace: ReadPace;
   #settled = false;
-  #receiveWindow: number;
-  #owedBytes = 0;
+  #isHeld = false;
   /** Set to true when the peer sends something, or accepts data that waited. The host may reset it. */
   alive = false;
 
@@ -62,15 +63,17 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
     this.output = new Http2Output(
       side,
       socket,
+      this.floodLimit,
       (stream) => this.finish(stream),
       (stream) => this.guarded(() => stream.listener.onWritable()),
     );
-    this.#pace = new ReadPace(socket, () => !this.output.blocksReading);
-    this.#receiveWindow = limits.connectionWindowBytes;
+    this.#pace = new ReadPace(socket, () => this.#mayRead);
+    this.windows = new ReceiveWindows(side, this.output, limits);
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     // Nothing is read while too much waits to be sent: then only this shows that the peer is alive.
     socket.on('drain', () => {
       this.alive = true;
+      if (this.#mayRead) socket.resume();
     });
     socket.on('error', () => socket.destroy());
     // When the peer closes its side, this side closes too: half-open connections are not supported.
@@ -106,6 +109,12 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
     this.#endIfIdle();
   }
 
+  /** Refuses new requests, and cuts off those that do not end soon. */
+  disconnect(): void {
+    this.goAway();
+    setTimeout(() => this.#socket.destroy(), DISCONNECT_MS).unref();
+  }
+
   /** Ends the connection with a reason. */
   fail(code: ErrorCode, text: string): void {
     if (this.gone) return;
@@ -126,15 +135,29 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
     this.closeStream(stream, code);
   }
 
-  /** Grants the peer new window for the bytes that were received. */
-  grant(stream: Http2Stream): void {
-    if (stream.readingPaused || stream.remoteEnded || stream.owedBytes < this.#limits.streamWindowBytes / 2) return;
-    this.output.windowUpdate(stream.id, stream.owedBytes);
-    stream.receiveWindow += stream.owedBytes;
-    stream.owedBytes = 0;
+  // ---- reading ----
+
+  /** While the connection is held, its socket is not read. */
+  get isHeld(): boolean {
+    return this.#isHeld;
   }
 
-  // ---- reading ----
+  set isHeld(isHeld: boolean) {
+    if (isHeld === this.#isHeld) return;
+    this.#isHeld = isHeld;
+    if (this.#mayRead) this.#socket.resume();
+    else this.#socket.pause();
+  }
+
+  get #mayRead(): boolean {
+    return !this.#isHeld && !this.output.blocksReading;
+  }
+
+  /** Sends an empty SETTINGS frame, which every peer must acknowledge. */
+  measureRoundTrip(): void {
+    this.output.settings([]);
+    this.windows.roundTrip.sent();
+  }
 
   /** Announces the limits, and the setting that only this side has. */
   protected sendSettings(own: readonly [number, number]): void {
@@ -143,7 +166,8 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
       [Setting.INITIAL_WINDOW_SIZE, this.#limits.streamWindowBytes],
       [Setting.MAX_HEADER_LIST_SIZE, this.#limits.maxHeaderListBytes],
     ]);
-    this.output.windowUpdate(0, this.#limits.connectionWindowBytes - DEFAULT_WINDOW_BYTES);
+    this.windows.roundTrip.sent();
+    this.windows.grantConnection();
   }
 
   #receive(chunk: Buffer): void {
@@ -164,16 +188,10 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
 
   onData(streamId: number, payload: Buffer, frameBytes: number, endStream: boolean): void {
     const stream = this.known(streamId);
-    this.#receiveWindow -= frameBytes;
-    if (this.#receiveWindow < 0)
-      throw new ConnectionError(ErrorCode.FLOW_CONTROL_ERROR, 'the peer sent more than its window');
-    this.#owedBytes += frameBytes;
-    if (this.#owedBytes >= this.#limits.connectionWindowBytes / 2) {
-      this.output.windowUpdate(0, this.#owedBytes);
-      this.#receiveWindow += this.#owedBytes;
-      this.#owedBytes = 0;
-    }
-    if (payload.length === 0 && !endStream) this.onWastefulFrame();
+    this.windows.received(frameBytes);
+    // The rest of a long request may still arrive after its refusal.
+    const isWasteful = stream === undefined ? payload.length < TINY_BYTES : payload.length === 0 && !endStream;
+    if (isWasteful) this.onWastefulFrame();
     if (stream === undefined) {
       this.onLateFrame(streamId);
       return;
@@ -194,24 +212,28 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
       this.reset(stream, ErrorCode.FLOW_CONTROL_ERROR);
       return;
     }
-    stream.owedBytes += frameBytes;
     if (payload.length > 0) this.guarded(() => stream.listener.onData(payload));
     if (stream.closed) return;
     if (endStream) this.onRemoteEnd(stream);
-    else this.grant(stream);
+    if (!stream.closed) this.windows.delivered(stream, frameBytes);
   }
 
   onSettings(settings: readonly (readonly [number, number])[]): void {
-    if (this.#settled) this.floodLimit.add(SETTINGS_COST + this.streams.size);
+    if (this.#settled) this.floodLimit.add(SETTINGS_COST);
     this.#settled = true;
     // Acknowledged first: the frames after the acknowledgement follow the new settings.
     this.output.settingsAck();
     for (const [name, value] of settings) this.#setting(name, value);
   }
 
+  onSettingsAck(): void {
+    this.windows.roundTrip.acknowledged();
+  }
+
   #setting(name: number, value: number): void {
     if (name === Setting.INITIAL_WINDOW_SIZE) {
       if (value > MAX_WINDOW_BYTES) throw new ConnectionError(ErrorCode.FLOW_CONTROL_ERROR, `a window of ${value}`);
+      this.floodLimit.add(Math.floor(this.streams.size / STREAMS_PER_COST));
       const change = value - this.peerStreamWindow;
       this.peerStreamWindow = value;
       for (const stream of this.streams.values()) {
@@ -239,6 +261,7 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
   onWindowUpdate(streamId: number, bytes: number): void {
     if (streamId === 0) {
       if (bytes === 0) throw protocolError('a window update of 0 bytes');
+      if (bytes < TINY_BYTES) this.onWastefulFrame();
       this.output.widen(bytes);
       return;
     }
@@ -247,12 +270,18 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
     stream.sendWindow += bytes;
     if (bytes === 0) this.reset(stream, ErrorCode.PROTOCOL_ERROR);
     else if (stream.sendWindow > MAX_WINDOW_BYTES) this.reset(stream, ErrorCode.FLOW_CONTROL_ERROR);
-    else {
-      // Updates of a few bytes lead to frames of a few bytes.
-      if (bytes < 64) this.onWastefulFrame();
-      this.output.pump(stream);
-      this.output.notifyWritable();
-    }
+    else this.#widened(stream, bytes);
+  }
+
+  #widened(stream: Http2Stream, bytes: number): void {
+    // gRPC's C core begins each call with a tiny update, whether or not the call is ever answered.
+    if (bytes < TINY_BYTES && stream.wasWidened) this.onWastefulFrame();
+    stream.wasWidened = true;
+    const source = stream.partner;
+    source?.connection.windows.taken(source, bytes);
+    if (stream.pendingBytes === 0) return;
+    this.output.pump(stream);
+    this.output.notifyWritable();
   }
 
   /** Undefined if the stream has ended. Throws if it was never open. */
@@ -279,6 +308,7 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
     stream.closed = true;
     this.streams.delete(stream.id);
     this.output.forget(stream);
+    this.windows.closed(stream);
     this.guarded(() => stream.listener.onClose(code));
     this.#endIfIdle();
   }

@@ -20,6 +20,7 @@ export interface Http2Events {
   onGoAway(lastStreamId: number): void;
   /** The peer's settings, as pairs of identifier and value. */
   onSettings(settings: readonly (readonly [number, number])[]): void;
+  onSettingsAck(): void;
   /** `body` has eight bytes. */
   onPing(body: Buffer, ack: boolean): void;
   /** For the window of the connection if `streamId` is 0. */
@@ -175,7 +176,10 @@ export class Http2Input {
     if (ack ? body.length > 0 : body.length % SETTING_BYTES !== 0) {
       throw new ConnectionError(ErrorCode.FRAME_SIZE_ERROR, `settings of ${body.length} bytes`);
     }
-    if (ack) return;
+    if (ack) {
+      this.#events.onSettingsAck();
+      return;
+    }
     this.#settled = true;
     const settings: [number, number][] = [];
     for (let at = 0; at < body.length; at += SETTING_BYTES) {

@@ -5,7 +5,8 @@
  */
 import type { Duplex } from 'node:stream';
 import { GRPC_PREFIX_BYTES, type MessageType } from '@understudy/protocol';
-import { FrameBuffer, MAX_COPIED_BYTES } from './frame-buffer.js';
+import { type FloodLimit, TINY_BYTES } from './flood-limit.js';
+import { FrameBuffer } from './frame-buffer.js';
 import { ConnectionError, ErrorCode } from './http2-errors.js';
 import {
   DEFAULT_WINDOW_BYTES,
@@ -30,6 +31,7 @@ const EMPTY_TABLE = Uint8Array.of(0x20);
 export class Http2Output {
   readonly #side: Side;
   readonly #socket: Duplex;
+  readonly #floodLimit: FloodLimit;
   readonly #buffer = new FrameBuffer();
   readonly #writer = this.#buffer.writer;
   readonly #probe = new WindowProbe((body) => this.ping(body, true));
@@ -53,11 +55,13 @@ export class Http2Output {
   constructor(
     side: Side,
     socket: Duplex,
+    floodLimit: FloodLimit,
     onEnded: (stream: Http2Stream) => void,
     onWritable: (stream: Http2Stream) => void,
   ) {
     this.#side = side;
     this.#socket = socket;
+    this.#floodLimit = floodLimit;
     this.#onEnded = onEnded;
     this.#onWritable = onWritable;
     socket.on('drain', () => this.#drained());
@@ -66,6 +70,11 @@ export class Http2Output {
   /** True while the socket has too many unsent bytes. */
   get congested(): boolean {
     return this.#socket.writableLength > CONGESTED_BYTES;
+  }
+
+  /** True while data waits, and no stream can send any. */
+  get isStalled(): boolean {
+    return this.pendingBytes > 0 && (this.#sendWindow <= 0 || this.congested);
   }
 
   /** A client always reads: if both sides waited for the other to read first, neither would. */
@@ -135,6 +144,7 @@ export class Http2Output {
   // ---- frames of streams ----
 
   headers(stream: Http2Stream, block: Uint8Array, end: boolean): void {
+    this.#floodLimit.progressed();
     let rest = block;
     if (this.#owesTableSize) {
       this.#owesTableSize = false;
@@ -190,9 +200,7 @@ export class Http2Output {
       this.#writeData(stream, bytes);
       return;
     }
-    // A copy in Node's pool would keep a whole block alive for as long as the client does not read.
-    stream.pending.push(bytes.length <= MAX_COPIED_BYTES ? new Uint8Array(bytes) : bytes);
-    stream.pendingBytes += bytes.length;
+    stream.enqueue(bytes);
     this.pendingBytes += bytes.length;
     this.pump(stream);
   }
@@ -269,6 +277,7 @@ export class Http2Output {
     this.#sendWindow -= bytes.length;
     this.#probe.sent(bytes.length);
     this.answered = true;
+    if (bytes.length >= TINY_BYTES || stream.pendingBytes === 0) this.#floodLimit.progressed();
     // Large answers are split into several writes.
     this.flushIfFull();
     this.#flushSoon();
@@ -308,7 +317,6 @@ export class Http2Output {
   readonly #notifyLater = (): void => this.notifyWritable();
 
   #drained(): void {
-    this.#socket.resume();
     this.#pumpBlocked();
     this.notifyWritable();
   }
@@ -327,7 +335,7 @@ export class Http2Output {
       if (this.congested) return;
       if (stream.pendingBytes > 0 || stream.closed) continue;
       this.#draining.delete(stream);
-      if (stream.localEnded) continue;
+      if (stream.localEnded && stream.partner === null) continue;
       stream.wantsDrain = false;
       this.#onWritable(stream);
     }

@@ -3,8 +3,10 @@
  * here otherwise. Received data is passed on at once; the peer gets new window when the listener can take more.
  */
 import type { MessageType } from '@understudy/protocol';
+import { MAX_COPIED_BYTES } from './frame-buffer.js';
 import type { Http2Endpoint } from './http2-endpoint.js';
 import { ErrorCode } from './http2-errors.js';
+import type { ReadAhead } from './read-ahead.js';
 
 export interface StreamListener {
   /** A piece of the body: a view, which is not changed later. Also called while reading is paused, up to the window. */
@@ -21,6 +23,8 @@ const NOBODY: StreamListener = { onData() {}, onEnd() {}, onWritable() {}, onClo
 
 /** If more than this waits, the sender has to pause. */
 const HIGH_WATER_BYTES = 64 * 1024;
+/** Waiting pieces are joined up to this size, since each piece takes some 200 bytes of its own. */
+const MAX_JOINED_BYTES = 1024;
 
 export class Http2Stream {
   readonly id: number;
@@ -31,7 +35,7 @@ export class Http2Stream {
   /** This side has ended; some data may still wait to be sent. */
   localEnded = false;
   closed = false;
-  readonly #connection: Http2Endpoint;
+  readonly connection: Http2Endpoint;
 
   // ---- for the connection ----
   /** Bytes that the peer still accepts; may be below 0 after it has reduced its window. */
@@ -40,8 +44,15 @@ export class Http2Stream {
   receiveWindow: number;
   /** Bytes of the body that are still to come; null without a content-length. */
   awaitedBytes: number | null;
-  /** Bytes received for which the peer has no new window yet. */
-  owedBytes = 0;
+  /** The stream of another connection that gets this one's data, and whose data this one sends. */
+  partner: Http2Stream | null = null;
+  readAhead: ReadAhead | null = null;
+  /** When a server received the request, on the clock of `performance.now()`. */
+  openedMs = Number.NaN;
+  /** The peer has sent a window update. */
+  wasWidened = false;
+  /** Bytes received since reading was paused. */
+  heldBytes = 0;
   readingPaused = false;
   /** Pieces of data. Those before `head` have been sent, and `headSent` bytes of the one at `head`. */
   pending: Uint8Array[] = [];
@@ -59,7 +70,7 @@ export class Http2Stream {
     receiveWindow: number,
     contentLength: number | null,
   ) {
-    this.#connection = connection;
+    this.connection = connection;
     this.id = id;
     this.sendWindow = sendWindow;
     this.receiveWindow = receiveWindow;
@@ -71,8 +82,8 @@ export class Http2Stream {
     if (this.closed || this.localEnded) return;
     this.headersSent = true;
     if (end) this.localEnded = true;
-    this.#connection.output.headers(this, block, end);
-    if (end) this.#connection.finish(this);
+    this.connection.output.headers(this, block, end);
+    if (end) this.connection.finish(this);
   }
 
   /**
@@ -81,11 +92,13 @@ export class Http2Stream {
    */
   sendData(bytes: Uint8Array): boolean {
     if (this.closed || this.localEnded) return false;
-    if (bytes.length > 0) this.#connection.output.data(this, bytes);
-    const hasRoom = this.pendingBytes <= HIGH_WATER_BYTES && !this.#connection.output.congested;
+    if (bytes.length > 0) this.connection.output.data(this, bytes);
+    // The window of a partner is buffer enough.
+    const highWaterBytes = this.partner === null ? HIGH_WATER_BYTES : 0;
+    const hasRoom = this.pendingBytes <= highWaterBytes && !this.connection.output.congested;
     if (!hasRoom) {
       this.wantsDrain = true;
-      this.#connection.output.awaitDrain(this);
+      this.connection.output.awaitDrain(this);
     }
     return hasRoom;
   }
@@ -95,7 +108,7 @@ export class Http2Stream {
     if (this.closed || this.localEnded) return;
     this.localEnded = true;
     this.endBlock = trailers ?? EMPTY;
-    this.#connection.output.pump(this);
+    this.connection.output.pump(this);
   }
 
   /**
@@ -111,17 +124,17 @@ export class Http2Stream {
     trailers: Uint8Array,
   ): number {
     if (this.closed || this.headersSent) return 0;
-    const sent = this.#connection.output.whole(this, headers, type, message, size, trailers);
+    const sent = this.connection.output.whole(this, headers, type, message, size, trailers);
     if (sent === 0) return 0;
     this.headersSent = true;
     this.localEnded = true;
-    this.#connection.finish(this);
+    this.connection.finish(this);
     return sent;
   }
 
   /** Ends the stream at once, in both directions. */
   reset(code: ErrorCode = ErrorCode.CANCEL): void {
-    if (!this.closed) this.#connection.reset(this, code);
+    if (!this.closed) this.connection.reset(this, code);
   }
 
   /** The peer gets no new window until `resumeReading`. */
@@ -132,7 +145,29 @@ export class Http2Stream {
   resumeReading(): void {
     if (!this.readingPaused || this.closed) return;
     this.readingPaused = false;
-    this.#connection.grant(this);
+    this.connection.windows.resumed(this);
+  }
+
+  /** Makes each stream's receive window follow the send window of the other. */
+  pair(partner: Http2Stream): void {
+    this.partner = partner;
+    partner.partner = this;
+    this.connection.windows.grant(this);
+    partner.connection.windows.grant(partner);
+  }
+
+  /** Adds to `pending`. Copies avoid Node's pool, where each would keep a whole block alive while the peer does not read. */
+  enqueue(bytes: Uint8Array): void {
+    const last = this.pending.at(-1);
+    if (last !== undefined && last.length + bytes.length <= MAX_JOINED_BYTES) {
+      const joined = new Uint8Array(last.length + bytes.length);
+      joined.set(last);
+      joined.set(bytes, last.length);
+      this.pending[this.pending.length - 1] = joined;
+    } else {
+      this.pending.push(bytes.length <= MAX_COPIED_BYTES ? new Uint8Array(bytes) : bytes);
+    }
+    this.pendingBytes += bytes.length;
   }
 }
 

@@ -1,11 +1,11 @@
 /** Plain HTTP on the client port: the host guard first, then probes, then the JSON gateway. `/` lists those paths. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { admitRequest } from '../http/admit-request.js';
 import { IDENTITY_HEADER, IDENTITY_PATH, wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { pathOf } from '../http/http-request.js';
 import type { JsonGateway } from '../http/json-gateway.js';
-import { admitRequest } from './admit-request.js';
 import { answerProbe, type ProbeSource } from './probes.js';
 
 /** For a person who has opened the address to see what is there. */

@@ -2,11 +2,11 @@
 import { type IncomingMessage, type ServerResponse, validateHeaderName, validateHeaderValue } from 'node:http';
 import { type RpcError, StatusCode } from '@understudy/protocol';
 import type { Logger } from '../calls/logger.js';
+import { admitRequest } from '../http/admit-request.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { pathOf, readBytes } from '../http/http-request.js';
 import { PortError } from '../tls/port-error.js';
-import { admitRequest } from './admit-request.js';
 
 export interface HttpRequest {
   readonly method: string;

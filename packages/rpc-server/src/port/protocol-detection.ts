@@ -7,6 +7,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer as createTlsServer } from 'node:tls';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
+import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
 import { onWebSocket, type UpgradeListener } from '../http/websocket-upgrades.js';
 import type { TlsCertificates } from '../tls/tls-certificates.js';
 
@@ -97,6 +98,7 @@ function protocolDetector(
         handlers.onHttp2(socket);
         return;
       }
+      enableTcpKeepAlive(socket);
       http1.emit('connection', socket);
       // The HTTP server attaches its reader in this turn; the bytes that were put back must flow after that.
       process.nextTick(() => socket.resume());

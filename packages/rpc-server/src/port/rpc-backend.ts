@@ -1,7 +1,8 @@
 /** Serves one `RpcTarget` behind the client port, by gRPC, the JSON gateway and native WebSocket RPC. */
 import type { Logger } from '../calls/logger.js';
 import type { RpcTarget } from '../calls/service-table.js';
-import { GrpcServer, type GrpcServerOptions } from '../grpc/grpc-server.js';
+import type { GrpcServerOptions } from '../grpc/connection-options.js';
+import { GrpcServer } from '../grpc/grpc-server.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { JsonGateway } from '../http/json-gateway.js';
 import { WebSocketRpcServer } from '../http/websocket-server.js';
@@ -18,6 +19,8 @@ export interface RpcBackendDeps {
   readonly member: { readonly id: number; readonly clusterId: number };
   /** What this member shows to a machine that is about to forward calls to it: see `ForwardOptions.verify`. ASCII. */
   readonly identity?: (() => string) | undefined;
+  /** While it is true, native clients whose connection is forwarded are asked to reconnect, so that they reach another member. */
+  readonly refusesWrites?: (() => boolean) | undefined;
   readonly logger: Logger;
   /** Those of the port, for requests over HTTP/2. */
   readonly routes?: HttpRoutes | undefined;
@@ -34,7 +37,7 @@ export function rpcBackend(deps: RpcBackendDeps, options: GrpcServerOptions): Rp
   const { target, guard, probes, logger, routes } = deps;
   const http = new ClientHttp(guard, probes, new JsonGateway(target, maxRequestBytes), deps.identity);
   const sockets = new WebSocketRpcServer(
-    { dispatcher: target, guard, member: { ...deps.member, logger } },
+    { dispatcher: target, guard, member: { ...deps.member, logger }, refusesWrites: deps.refusesWrites },
     { maxRequestBytes },
   );
   const grpc = new GrpcServer(

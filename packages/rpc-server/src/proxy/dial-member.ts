@@ -14,11 +14,11 @@ import { verifyHttp2 } from './verified-dial.js';
 /** How often a member is asked for a sign of life; it has until the next time to answer. */
 const LIFE_CHECK_MS = 5000;
 
-const LIMITS: ReceiveLimits = {
+export const MEMBER_LIMITS: ReceiveLimits = {
   maxHeaderListBytes: 64 * 1024,
   // A member may send this much more of an answer after the client has stopped reading it.
   streamWindowBytes: 64 * 1024,
-  connectionWindowBytes: 4 * 1024 * 1024,
+  connectionWindowBytes: 1024 * 1024,
 };
 
 /** Null if none of them answers. Never rejects. */
@@ -34,7 +34,7 @@ export async function dialFirst(
       const { socket, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options);
       socket.once('close', end.failed);
       socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
-        const client = new Http2Client(socket, target, options.onDefect, LIMITS);
+        const client = new Http2Client(socket, target, options.onDefect, MEMBER_LIMITS);
         verifyHttp2(client, target, options, () => {
           if (socket.destroyed) return;
           answered();
@@ -51,15 +51,16 @@ export async function dialFirst(
 
 /**
  * A machine that loses its power or its network does not close its connections. Whatever is received is a sign of life,
- * so a slow line on which much data arrives is kept. The question is an empty SETTINGS frame, which every peer must
- * acknowledge: a member disconnects clients that send PING more often than its flags allow.
+ * so a slow line on which much data arrives is kept. The question is not a PING: a member disconnects clients that send
+ * those more often than its flags allow.
  */
 function closeWhenSilent(client: Http2Client, socket: Socket): void {
   let readBytes = -1;
   const check = (): void => {
-    if (socket.bytesRead === readBytes) socket.destroy();
-    else client.output.settings([]);
-    readBytes = socket.bytesRead;
+    if (socket.bytesRead === readBytes && !client.isHeld) socket.destroy();
+    else client.measureRoundTrip();
+    // The silence of a connection that is not read proves nothing.
+    readBytes = client.isHeld ? -1 : socket.bytesRead;
   };
   // If this process was blocked, the answer may have arrived already: the socket is read first.
   const timer = setInterval(() => setImmediate(check), LIFE_CHECK_MS);

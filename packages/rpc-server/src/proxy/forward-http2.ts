@@ -8,58 +8,59 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { StatusCode } from '@understudy/protocol';
-import { trailersOf, trailersOnly } from '../grpc/grpc-answer.js';
-import { isGrpcContentType } from '../grpc/grpc-request.js';
+import type { Logger } from '../calls/logger.js';
+import { admitCall, refuseLargeHeaders } from '../grpc/admit-call.js';
+import { type ConnectionOptions, http2Options } from '../grpc/connection-options.js';
+import { isGrpcRequest } from '../grpc/grpc-request.js';
+import { AbuseLog, addressOf } from '../http/abuse-log.js';
+import { admitRequest } from '../http/admit-request.js';
 import { wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
-import { encodeFields } from '../http2/hpack-encoder.js';
 import { serveHttpStream } from '../http2/http-stream.js';
 import type { Http2Client } from '../http2/http2-client.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../http2/http2-connection.js';
+import { DISCONNECT_MS } from '../http2/http2-endpoint.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
+import { MAX_READ_AHEAD_BYTES } from '../http2/read-ahead.js';
 import type { HeaderMap } from '../http2/request-headers.js';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { dialFirst } from './dial-member.js';
-import { ForwardedStream } from './forwarded-stream.js';
+import { dialFirst, MEMBER_LIMITS } from './dial-member.js';
+import { ForwardedStream, type StreamOwner } from './forwarded-stream.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
+import { type RefusalDeps, refuseRequest } from './refusal.js';
 
-export interface Http2ForwardingDeps extends ForwardOptions {
+export interface Http2ForwardingDeps extends ForwardOptions, RefusalDeps {
   readonly guard: HostGuard;
   /** The members to try, in order; empty if the request must not be forwarded, or no member is known. */
   readonly targets: (isGrpc: boolean) => readonly URL[];
   readonly tls: DialTls | undefined;
-  /** For a request that is not forwarded: the reason, and the URL of a member to redirect to. */
-  readonly refusal: () => { readonly text: string; readonly redirect: string | null };
-  /** Chooses the member for a redirect, in place of that of `refusal`; null if there is none. Must not reject. */
-  readonly redirectTarget?: (() => Promise<string | null>) | undefined;
   /** Whether this process would serve a new connection itself. A client without a token is then asked to open one. */
   readonly servesDirectly?: (() => boolean) | undefined;
   readonly onDefect: (error: unknown) => void;
+  /** Gets the reason why a client that broke the protocol was disconnected. */
+  readonly logger?: Logger | undefined;
   /** Paths that this process answers itself. */
   readonly routes?:
     | { has(url: string): boolean; handle(request: IncomingMessage, response: ServerResponse): void }
     | undefined;
 }
 
-const OPTIONS: Http2Options = {
-  maxConcurrentStreams: 1024,
-  maxHeaderListBytes: 16 * 1024,
-  // Also the limit of what waits for the connection to a member: 64 MiB for a client that uses every stream.
-  streamWindowBytes: 64 * 1024,
-  connectionWindowBytes: 4 * 1024 * 1024,
-  handshakeTimeoutMs: 10_000,
-};
-const CLOSE_TIMEOUT_MS = 500;
+/** How long open calls may go on when the port closes. The others get their status before the connection is cut. */
+const STOP_GRACE_MS = DISCONNECT_MS - 100;
 /** How long new calls are accepted from a client that was asked to reconnect. */
 const RECONNECT_GRACE_MS = 5000;
 
 export class Http2Forwarding {
   readonly #deps: Http2ForwardingDeps;
   readonly #clients = new Set<ForwardedClient>();
+  readonly #options: Http2Options;
+  readonly #abuseLog: AbuseLog | undefined;
 
-  constructor(deps: Http2ForwardingDeps) {
+  /** `options` are those of `rpcBackend`. Without them, a client may have 10,000 streams, and there is no keepalive. */
+  constructor(deps: Http2ForwardingDeps, options?: ConnectionOptions) {
     this.#deps = deps;
+    this.#options = http2Options(options);
+    this.#abuseLog = deps.logger && new AbuseLog(deps.logger);
   }
 
   get connections(): number {
@@ -67,7 +68,11 @@ export class Http2Forwarding {
   }
 
   accept(socket: Duplex): void {
-    const client = new ForwardedClient(this.#deps, socket, () => this.#clients.delete(client));
+    const address = addressOf(socket);
+    const client = new ForwardedClient(this.#deps, socket, this.#options, (reason) => {
+      this.#clients.delete(client);
+      if (reason !== null) this.#abuseLog?.log(address, reason);
+    });
     this.#clients.add(client);
   }
 
@@ -79,57 +84,104 @@ export class Http2Forwarding {
 /** A connection to a member, from the beginning of its dial. */
 interface Upstream {
   /** The member that was tried first. */
-  readonly preferred: URL;
+  readonly preferred: URL | undefined;
   readonly dialled: Promise<Http2Client | null>;
   /** Undefined during the dial; null if no member answered. */
   member?: Http2Client | null;
 }
 
 /** One connection of a client, with one connection to a member for all new calls. */
-class ForwardedClient implements Http2Host {
+class ForwardedClient implements Http2Host, StreamOwner {
+  isStopping = false;
   readonly #deps: Http2ForwardingDeps;
-  readonly #socket: Duplex;
-  readonly #onGone: () => void;
+  readonly #onGone: Http2Host['onClose'];
   readonly #connection: Http2Connection;
+  /** The connections to members: that of `#upstream`, and former ones with open calls. */
+  #members: Http2Client[] = [];
   #upstream: Upstream | null = null;
   #reconnectGrace: NodeJS.Timeout | undefined;
   /** A token may be valid only at the member that gets the calls now, so such a client is not asked to reconnect. */
   #hasSentToken = false;
   #gone = false;
 
-  constructor(deps: Http2ForwardingDeps, socket: Duplex, onGone: () => void) {
+  constructor(deps: Http2ForwardingDeps, socket: Duplex, options: Http2Options, onGone: Http2Host['onClose']) {
     this.#deps = deps;
-    this.#socket = socket;
     this.#onGone = onGone;
-    this.#connection = new Http2Connection(socket, this, OPTIONS);
+    this.#connection = new Http2Connection(socket, this, options);
+    // These run after the connection has handled the same events.
+    socket.on('data', () => this.throttle()).on('drain', () => this.throttle());
+  }
+
+  get mark(): string {
+    return markOf(this.#deps);
   }
 
   close(): void {
-    this.#connection.goAway();
-    setTimeout(() => this.#socket.destroy(), CLOSE_TIMEOUT_MS).unref();
+    this.isStopping = true;
+    this.#connection.disconnect();
+    setTimeout(() => this.#leaveMembers(), STOP_GRACE_MS).unref();
+  }
+
+  /**
+   * Members get the windows that the client has given to its streams. A client may not honour them: it stops reading its
+   * socket, or takes them back. Then the members are not read either, so that the answers wait there.
+   */
+  throttle(): void {
+    const { output, streamCount } = this.#connection;
+    const allowedBytes = MAX_READ_AHEAD_BYTES + streamCount * MEMBER_LIMITS.streamWindowBytes;
+    const isHeld = output.isStalled || output.pendingBytes > allowedBytes;
+    for (const member of this.#members) member.isHeld = isHeld;
   }
 
   onStream(stream: Http2Stream, headers: HeaderMap): void {
-    const { routes, servesDirectly } = this.#deps;
+    const { guard, servesDirectly } = this.#deps;
     this.#hasSentToken ||= (headers['token'] ?? headers['authorization']) !== undefined;
     if (!this.#hasSentToken && this.#reconnectGrace === undefined && servesDirectly?.()) this.#askToReconnect();
-    if (!isGrpcContentType(headers['content-type']) && routes?.has(headers[':path'] ?? '')) {
-      serveHttpStream(stream, headers, (request, response) => routes.handle(request, response));
+    const isGrpc = isGrpcRequest(headers);
+    const targets = wasForwarded(headers) ? [] : this.#deps.targets(isGrpc);
+    if (isGrpc) {
+      if (admitCall(guard, stream, headers)) this.#forward(stream, headers, targets);
+    } else if (targets.length === 0 || this.#answersItself(headers)) {
+      serveHttpStream(stream, headers, (request, response) => this.#answer(request, response));
+    } else {
+      this.#forward(stream, headers, targets);
+    }
+  }
+
+  readonly onLargeHeaders = refuseLargeHeaders;
+
+  onClose(reason: string | null): void {
+    this.#gone = true;
+    clearTimeout(this.#reconnectGrace);
+    this.#leaveMembers();
+    this.#onGone(reason);
+  }
+
+  onDefect(error: unknown): void {
+    this.#deps.onDefect(error);
+  }
+
+  /** True for plain HTTP that has a route here, or that `admitRequest` answers. */
+  #answersItself({ ':method': method, ':path': path = '', ':authority': authority, host, origin }: HeaderMap): boolean {
+    const { routes, guard } = this.#deps;
+    const isPreflight = method === 'OPTIONS' && origin !== undefined;
+    return routes?.has(path) === true || isPreflight || !guard.check(authority ?? host, origin).ok;
+  }
+
+  #answer(request: IncomingMessage, response: ServerResponse): void {
+    const { routes, guard, onDefect } = this.#deps;
+    if (routes?.has(request.url ?? '')) routes.handle(request, response);
+    else if (admitRequest(guard, request, response)) refuseRequest(this.#deps, request, response).catch(onDefect);
+  }
+
+  #forward(stream: Http2Stream, headers: HeaderMap, targets: readonly URL[]): void {
+    const forwarded = new ForwardedStream(stream, headers, this);
+    if (targets.length === 0) {
+      forwarded.fail(this.#deps.refusal().text);
       return;
     }
-    const targets = this.#targetsFor(headers);
-    const [first] = targets;
-    if (first === undefined) {
-      this.#refuse(stream, headers).catch(this.#deps.onDefect);
-      return;
-    }
-    const forwarded = new ForwardedStream(stream, headers, markOf(this.#deps), (text) => {
-      // Clients report a status within a message as an internal error, but retry after a lost connection.
-      if (forwarded.answer.isWithinMessage && isGrpcContentType(headers['content-type'])) this.close();
-      else unavailable(stream, headers, text);
-    });
     const known = this.#upstream;
-    const { member, dialled } = known !== null && this.#isCurrent(known, first) ? known : this.#dial(first, targets);
+    const { member, dialled } = known !== null && isCurrent(known, targets) ? known : this.#dial(targets);
     const begin = (to: Http2Client | null): void => {
       if (to === null) forwarded.fail(whyNotForwarded(this.#deps));
       else forwarded.begin(to);
@@ -138,77 +190,41 @@ class ForwardedClient implements Http2Host {
     else begin(member);
   }
 
-  onPing(): void {}
-
-  onClose(): void {
-    this.#gone = true;
-    clearTimeout(this.#reconnectGrace);
-    this.#upstream?.member?.destroy();
-    this.#onGone();
-  }
-
-  onDefect(error: unknown): void {
-    this.#deps.onDefect(error);
-  }
-
   /** Open calls, such as watches, go on until they end. */
   #askToReconnect(): void {
     this.#connection.announceGoAway();
     this.#reconnectGrace = setTimeout(() => this.#connection.goAway(), RECONNECT_GRACE_MS);
   }
 
-  /** Whether new calls still go this way. They do not if another member is to be tried first now, usually a new leader. */
-  #isCurrent({ preferred, member }: Upstream, first: URL): boolean {
-    if (member === null || member?.acceptsRequests === false) return false;
-    return first === preferred || first.origin === preferred.origin || first.origin === member?.target.origin;
-  }
-
   /** Open calls, and those that wait for the former dial, stay with the former member until they end. */
-  #dial(preferred: URL, targets: readonly URL[]): Upstream {
+  #dial(targets: readonly URL[]): Upstream {
     void this.#upstream?.dialled.then((former) => former?.closeWhenIdle());
-    const upstream: Upstream = { preferred, dialled: dialFirst(targets, this.#deps.tls, this.#deps) };
+    const upstream: Upstream = { preferred: targets[0], dialled: dialFirst(targets, this.#deps.tls, this.#deps) };
     void upstream.dialled.then((member) => {
       upstream.member = member;
-      if (this.#gone) member?.destroy();
+      if (member !== null) this.#members = [...this.#members.filter(({ destroyed }) => !destroyed), member];
+      if (this.#gone) this.#leaveMembers();
     });
     this.#upstream = upstream;
     return upstream;
   }
 
-  #targetsFor(headers: HeaderMap): readonly URL[] {
-    const { origin, host } = headers;
-    if (wasForwarded(headers)) return [];
-    if (origin !== undefined && !this.#deps.guard.check(headers[':authority'] ?? host, origin).ok) return [];
-    return this.#deps.targets(isGrpcContentType(headers['content-type']));
-  }
-
-  async #refuse(stream: Http2Stream, headers: HeaderMap): Promise<void> {
-    const { text, redirect: offered } = this.#deps.refusal();
-    let redirect = isGrpcContentType(headers['content-type']) ? null : offered;
-    if (redirect !== null && this.#deps.redirectTarget !== undefined) {
-      redirect = wasForwarded(headers) ? null : await this.#deps.redirectTarget();
-    }
-    if (redirect === null) unavailable(stream, headers, text);
-    else if (!stream.closed)
-      stream.sendHeaders(
-        encodeFields({ ':status': '307', location: `${redirect}${headers[':path']}`, ...NO_BODY }),
-        true,
-      );
+  #leaveMembers(): void {
+    for (const member of this.#members) member.destroy();
   }
 }
 
-const NO_BODY = { 'content-length': '0' };
+/**
+ * Whether new calls still go this way. They do not if another member is to be tried first now, usually a new leader, or
+ * if the member is no target any more.
+ */
+function isCurrent({ preferred, member }: Upstream, targets: readonly URL[]): boolean {
+  if (member === undefined) return isSame(preferred, targets[0]);
+  if (member === null || !member.acceptsRequests) return false;
+  if (isSame(member.target, targets[0])) return true;
+  return isSame(preferred, targets[0]) && targets.some((target) => isSame(target, member.target));
+}
 
-/** An error in the form of gRPC or of plain HTTP. After a part of the answer, only gRPC has a form for it. */
-function unavailable(stream: Http2Stream, headers: HeaderMap, text: string): void {
-  if (stream.closed) return;
-  const isGrpc = isGrpcContentType(headers['content-type']);
-  const status = { code: StatusCode.UNAVAILABLE, text: `etcdserver: ${text}` };
-  if (stream.headersSent) {
-    if (isGrpc) stream.end(trailersOf(status));
-    else stream.reset();
-  } else {
-    const answer = isGrpc ? trailersOnly(status) : encodeFields({ ':status': '503', 'retry-after': '1', ...NO_BODY });
-    stream.sendHeaders(answer, true);
-  }
+function isSame(a: URL | undefined, b: URL | undefined): boolean {
+  return a === b || a?.origin === b?.origin;
 }

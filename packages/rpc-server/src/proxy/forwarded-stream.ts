@@ -1,7 +1,12 @@
 /**
  * Connects one HTTP/2 stream of a client to a stream to a member: headers, body and trailers are forwarded in both
  * directions, and when one stream ends, so does the other. Neither side is read faster than the other accepts data.
+ * A gRPC call that gets no status from the member fails with UNAVAILABLE, whatever a proxy in between has sent.
  */
+import { StatusCode } from '@understudy/protocol';
+import { failAnswer } from '../grpc/grpc-answer.js';
+import { isGrpcContentType, isGrpcRequest } from '../grpc/grpc-request.js';
+import { corsHeaders } from '../http/admit-request.js';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { encodeFields } from '../http2/hpack-encoder.js';
 import type { ClientRequest, FieldSink, Http2Client } from '../http2/http2-client.js';
@@ -10,26 +15,34 @@ import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
 import { MessageBoundary } from './message-boundary.js';
 
+/** The connection of the client that a forwarded stream belongs to. */
+export interface StreamOwner {
+  /** The value of `FORWARDED_HEADER`. */
+  readonly mark: string;
+  readonly isStopping: boolean;
+  /** The client cannot take all of an answer now. */
+  throttle(): void;
+}
+
+const HTTP_UNAVAILABLE = { ':status': '503', 'retry-after': '1', 'content-length': '0' };
+
 export class ForwardedStream implements ClientRequest {
-  /** How far the answer has been forwarded, if it is gRPC. */
-  readonly answer = new MessageBoundary();
+  /** How far the answer has been forwarded; null if the request is not gRPC. */
+  readonly #messages: MessageBoundary | null;
   readonly #stream: Http2Stream;
   readonly #headers: HeaderMap;
-  /** The value of `FORWARDED_HEADER`. */
-  readonly #mark: string;
-  /** Ends the answer with UNAVAILABLE, also if the member has sent a part of it. */
-  readonly #refuse: (text: string) => void;
+  readonly #owner: StreamOwner;
   #member: Http2Client | null = null;
   #call: Http2Stream | null = null;
   /** The body until there is a call to the member; the client's window limits it. */
   #waiting: Buffer[] = [];
 
   /** Sets the listener of `stream`. */
-  constructor(stream: Http2Stream, headers: HeaderMap, mark: string, refuse: (text: string) => void) {
+  constructor(stream: Http2Stream, headers: HeaderMap, owner: StreamOwner) {
     this.#stream = stream;
     this.#headers = headers;
-    this.#mark = mark;
-    this.#refuse = refuse;
+    this.#owner = owner;
+    this.#messages = isGrpcRequest(headers) ? new MessageBoundary() : null;
     stream.pauseReading();
     stream.listener = {
       onData: (chunk) => this.#send(chunk),
@@ -43,12 +56,17 @@ export class ForwardedStream implements ClientRequest {
     if (this.#stream.closed) return;
     this.#member = member;
     if (member.acceptsRequests) member.request(this);
-    else this.#refuse(`the member at ${member.target.host} was not asked: the connection is closing`);
+    else this.fail(`the member at ${member.target.host} was not asked: the connection is closing`);
   }
 
-  /** To be called if no member accepts a connection. */
+  /** Ends the answer as unavailable. After a part of the answer, only gRPC has a form for that. */
   fail(text: string): void {
-    if (!this.#stream.closed) this.#refuse(text);
+    const stream = this.#stream;
+    if (stream.closed || stream.localEnded) return;
+    if (this.#messages !== null) {
+      failAnswer(stream, { code: StatusCode.UNAVAILABLE, text: `etcdserver: ${text}` }, this.#messages.isWithinMessage);
+    } else if (stream.headersSent) stream.reset();
+    else this.#sendHeaders(HTTP_UNAVAILABLE, true);
   }
 
   // ---- the request ----
@@ -71,16 +89,17 @@ export class ForwardedStream implements ClientRequest {
       if (name.startsWith(':') || name === 'origin' || name === 'host') continue;
       block.add(name, this.#headers[name] ?? '');
     }
-    block.add(FORWARDED_HEADER, this.#mark);
+    block.add(FORWARDED_HEADER, this.#owner.mark);
   }
 
   onOpen(call: Http2Stream): void {
     this.#call = call;
+    call.pair(this.#stream);
     let hasRoom = true;
     for (const chunk of this.#waiting) hasRoom = call.sendData(chunk);
     this.#waiting = [];
     if (this.#stream.remoteEnded) call.end();
-    else if (hasRoom) this.#stream.resumeReading();
+    if (hasRoom) this.#stream.resumeReading();
   }
 
   onWritable(): void {
@@ -101,26 +120,58 @@ export class ForwardedStream implements ClientRequest {
   // ---- the member's answer ----
 
   onHeaders(headers: HeaderMap, endStream: boolean): void {
-    if (this.#stream.headersSent) this.#stream.end(encodeFields(headers));
-    else this.#stream.sendHeaders(encodeFields(headers), endStream);
+    const stream = this.#stream;
+    const messages = this.#messages;
+    if (stream.headersSent) {
+      if (messages !== null && isCutOff(headers, messages)) this.#lost();
+      else stream.end(encodeFields(headers));
+    } else if (messages === null || beginsGrpc(headers, endStream)) {
+      this.#sendHeaders(headers, endStream);
+    } else {
+      this.fail(`the member at ${this.#member?.target.host} answers with HTTP ${headers[':status']} instead of gRPC`);
+    }
   }
 
   onData(chunk: Buffer): void {
-    this.answer.push(chunk);
-    if (!this.#stream.sendData(chunk)) this.#call?.pauseReading();
+    this.#messages?.push(chunk);
+    if (this.#stream.sendData(chunk)) return;
+    this.#call?.pauseReading();
+    this.#owner.throttle();
   }
 
   onEnd(): void {
-    this.#stream.end();
+    if (this.#messages === null) this.#stream.end();
+    else this.#lost();
   }
 
   onClose(code: ErrorCode): void {
-    const stream = this.#stream;
-    if (stream.closed || stream.localEnded) return;
     // A member that stops refuses the calls that cross its GOAWAY. Clients of gRPC repeat such a call by themselves.
-    const forwardsReset = stream.headersSent ? code !== ErrorCode.NO_ERROR : code === ErrorCode.REFUSED_STREAM;
-    if (forwardsReset) stream.reset(code);
-    // Clients of etcd open a watch again after UNAVAILABLE, but not after a stream was reset with CANCEL.
-    else this.#refuse(`the member at ${this.#member?.target.host} does not answer`);
+    if (code === ErrorCode.REFUSED_STREAM && !this.#stream.headersSent) this.#stream.reset(code);
+    else this.#lost();
   }
+
+  /** The member gets no origin, so it sends no headers of CORS. */
+  #sendHeaders(headers: HeaderMap, end: boolean): void {
+    const { origin } = this.#headers;
+    this.#stream.sendHeaders(
+      encodeFields(origin === undefined ? headers : { ...headers, ...corsHeaders(origin) }),
+      end,
+    );
+  }
+
+  /** The member sends nothing more. That is a failure unless the answer is complete. */
+  #lost(): void {
+    if (this.#stream.localEnded) return;
+    this.fail(this.#owner.isStopping ? 'server stopped' : `the member at ${this.#member?.target.host} does not answer`);
+  }
+}
+
+function beginsGrpc(headers: HeaderMap, endStream: boolean): boolean {
+  if (endStream) return headers['grpc-status'] !== undefined;
+  return headers[':status'] === '200' && isGrpcContentType(headers['content-type']);
+}
+
+/** A proxy, or a member of an earlier release, may send UNAVAILABLE within a message. */
+function isCutOff({ 'grpc-status': status }: HeaderMap, { isWithinMessage }: MessageBoundary): boolean {
+  return status === undefined || (isWithinMessage && Number(status) === StatusCode.UNAVAILABLE);
 }

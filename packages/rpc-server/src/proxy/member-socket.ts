@@ -1,6 +1,8 @@
 /** The connection from a standby to the client port of a member, and what the owner of the standby may add to it. */
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import type { DescriptorReserve } from '../http/descriptor-reserve.js';
+import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialDeadline } from './dial-deadline.js';
 
@@ -19,6 +21,8 @@ export interface ForwardOptions {
    * undefined if it shows none. Nothing of a client is sent before this resolves with true. Default: no verification.
    */
   readonly verify?: ((target: URL, identity: string | undefined) => Promise<boolean>) | undefined;
+  /** The reserve that guards the port. A forwarded client takes a second descriptor, which it then guards too. */
+  readonly reserve?: DescriptorReserve | undefined;
   /** Node's by default. */
   readonly lookup?: LookupFunction | undefined;
   /** Opens the connections to members with http URLs, in place of `net.connect`. */
@@ -47,7 +51,7 @@ export function markOf({ standby }: ForwardOptions): string {
 export function dialSocket(
   target: URL,
   tls: (Partial<DialTls> & { readonly ALPNProtocols?: string[] }) | undefined,
-  { lookup, connect, onConnection, outage }: ForwardOptions,
+  { lookup, connect, onConnection, outage, reserve }: ForwardOptions,
 ): { readonly socket: Socket; answered(): void } {
   const secure = target.protocol === 'https:';
   const host = target.hostname.replace(/^\[|\]$/g, '');
@@ -58,6 +62,8 @@ export function dialSocket(
     ? connectTls({ ...tls, ...address, ...(isIP(host) === 0 ? { servername: host } : {}) })
     : (connect ?? connectTcp)(address);
   socket.setNoDelay(true);
+  enableTcpKeepAlive(socket);
+  reserve?.protectDial(socket);
   // An error is followed by 'close'.
   socket.on('error', () => undefined);
   socket.once('close', deadline.cancel);

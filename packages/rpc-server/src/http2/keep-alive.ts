@@ -3,8 +3,8 @@
  * if it does not answer. One that pings too often is disconnected too, as by gRPC's own servers.
  */
 import { MAX_TIMER_MS } from '../calls/deadline-timer.js';
-import type { Http2Connection } from '../http2/http2-connection.js';
-import { ErrorCode } from '../http2/http2-errors.js';
+import type { Http2Connection } from './http2-connection.js';
+import { ErrorCode } from './http2-errors.js';
 
 /**
  * The number of excess pings that ends the connection; without calls, one ping in two hours is allowed. Both as in
