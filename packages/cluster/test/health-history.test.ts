@@ -117,6 +117,6 @@ it('does not date an outage from an answer of an earlier term', () => {
   const history = new HealthHistory(1000);
   history.restart(100_000);
   const down = { id: 2, answers: false, replication: 'probe', match: 0, silentMs: 60_000, recovering: false } as const;
-  history.observe([down], { lastIndex: 1, promoteMaxLag: 1, stabilizationTimeMs: 1 }, 100_500);
+  history.observe([down], CONTEXT, 100_500);
   expect(history.get(2)?.quietSinceMs).toBe(98_000);
 });

@@ -32,6 +32,8 @@ export interface LinkOwner {
 
 export class LaneLink {
   readonly lane: Lane;
+  /** Whether there is no stream because the peer's transport was stopped. */
+  hasPeerStopped = false;
   readonly #env: Environment;
   readonly #owner: LinkOwner;
   readonly #backoff: Backoff;
@@ -192,6 +194,7 @@ export class LaneLink {
       },
     );
     this.#stream = stream;
+    this.hasPeerStopped = false;
     this.#barred = false;
     this.#env.greeted(channel.hello);
     this.#owner.connected(this.lane);
@@ -212,6 +215,7 @@ export class LaneLink {
   #lost(stream: LaneStream, cause: DisconnectCause, detail: string): void {
     if (this.#stream !== stream) return;
     this.#stream = null;
+    this.hasPeerStopped = stream.hasPeerStopped;
     this.#env.parted(stream.hello);
     const livedMs = this.#env.clock.now() - stream.openedAt;
     if (livedMs >= this.#env.options.stableAfterMs) this.#backoff.reset();

@@ -29,6 +29,8 @@ const BINARY = { binary: true, compress: false } as const;
 export class LaneStream {
   readonly hello: PeerHello;
   readonly openedAt: number;
+  /** Whether the peer ended the stream because its transport was stopped. */
+  hasPeerStopped = false;
   readonly #ws: WebSocket;
   readonly #socket: Duplex;
   readonly #schedule: FlushSchedule;
@@ -198,7 +200,8 @@ export class LaneStream {
   };
 
   /** A FIN, a RST or a closing handshake of the peer. */
-  readonly #onGone = (): void => {
+  readonly #onGone = (code: number): void => {
+    this.hasPeerStopped = code === CloseCode.stopping;
     const silent = isSilenceError(this.#error);
     this.#end(silent ? 'ping-timeout' : 'closed-by-peer', silent ? 'the kernel gave up on the connection' : 'closed');
   };

@@ -35,6 +35,8 @@ export interface PeerDetails extends PeerStatus {
   readonly bulk: LaneDetails;
   /** Why the peer is not connected. Set after `faultAfterMs`, or at once if waiting cannot help; otherwise null. */
   readonly fault: PeerFault | null;
+  /** Whether the peer stopped its transport, unlike one that crashed or is cut off, and has not connected since. */
+  readonly hasStopped?: boolean;
   /** A copy of the peer's counters at the time of the call. */
   readonly counters: PeerCounters;
 }
@@ -205,7 +207,8 @@ export class WsTransport implements Transport {
       };
     };
     const counters = { ...peer.counters, disconnects: { ...peer.counters.disconnects } };
-    return { ...peer.status(), control: lane('control'), bulk: lane('bulk'), fault: peer.fault, counters };
+    const hasStopped = peer.control.hasPeerStopped;
+    return { ...peer.status(), control: lane('control'), bulk: lane('bulk'), fault: peer.fault, hasStopped, counters };
   }
 
   /**

@@ -26,7 +26,7 @@ export interface MemberHealth {
    * has answered for the stabilization time. `removeDelayMs` counts from here.
    */
   readonly silentSinceMs: number | null;
-  /** The start times of the member's last eight outages, ascending. */
+  /** The start times of the member's last eight outages, without clean shutdowns, ascending. */
   readonly falls: readonly number[];
   /**
    * Since when the member has answered, replicated and been within `promoteMaxLag`, without a break; null if one of
@@ -73,6 +73,8 @@ export interface MemberObservation {
   readonly snapshot?: SnapshotProgress | null;
   /** Whether the member is a voter that stores entries much later than the quorum does. */
   readonly isSlow?: boolean;
+  /** Whether the member shut down cleanly. Such an outage does not count toward flapping. */
+  readonly hasStopped?: boolean;
 }
 
 export interface TrackContext {
@@ -96,7 +98,7 @@ export function trackMember(
     answersSinceMs,
     quietSinceMs: observation.answers ? null : (previous?.quietSinceMs ?? nowMs),
     silentSinceMs: trackSilence(previous, answersSinceMs, context.stabilizationTimeMs, nowMs),
-    falls: trackFalls(previous, observation.answers, nowMs),
+    falls: trackFalls(previous, observation, nowMs),
     closeSinceMs: close ? (previous?.closeSinceMs ?? nowMs) : null,
     progressAtMs: close || hasProgress(previous, observation) ? nowMs : (previous?.progressAtMs ?? nowMs),
     ...trackRound(previous, observation, context.lastIndex, nowMs),
@@ -129,9 +131,13 @@ function trackSilence(
   return nowMs - answersSinceMs >= stabilizationTimeMs ? null : before;
 }
 
-function trackFalls(previous: MemberHealth | undefined, answers: boolean, nowMs: number): readonly number[] {
+function trackFalls(
+  previous: MemberHealth | undefined,
+  { answers, hasStopped }: MemberObservation,
+  nowMs: number,
+): readonly number[] {
   if (previous === undefined) return [];
-  const fell = previous.answersSinceMs !== null && !answers;
+  const fell = previous.answersSinceMs !== null && !answers && !hasStopped;
   return fell ? [...previous.falls, nowMs].slice(-FALLS_KEPT) : previous.falls;
 }
 
