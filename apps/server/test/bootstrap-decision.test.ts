@@ -85,6 +85,7 @@ const changed = (host: string, report: ClusterReport, change: Partial<MemberView
   members: report.members.map((one) => (isAt(host)(one) ? { ...one, ...change } : one)),
 });
 const hasRun = (host: string, report: ClusterReport) => changed(host, report, { directoryId: 'lost' });
+const led = (report: ClusterReport): ClusterReport => ({ ...report, leaderId: formatId(2) });
 
 const FROM_FLAGS = clusterFromFlags(STATIC);
 /** The cluster of a, b and c whose ids follow from the flags. */
@@ -203,7 +204,14 @@ describe('with --initial-cluster, a machine', () => {
     ['bootstraps alone without the flag', [], { kind: 'bootstrap', bootstrap: { length: 1 } }, { config: flags({}) }],
     ['writes the same first entries if it starts late', [member('b', OURS)], BOOTSTRAPS_BY_FLAGS],
     ['is refused if any member is in another cluster', [member('b', OURS), member('c', OTHER)], refuses(/4d already/)],
-    ['is refused if it has run before', [member('b', OURS), member('c', hasRun('a', OURS))], REFUSES_AS_WIPED],
+    ['stands by if it has run before', [member('b', led(hasRun('a', OURS)))], standsBy(OURS)],
+    [
+      'is refused then with --on-removal=exit',
+      [member('b', led(hasRun('a', OURS)))],
+      REFUSES_AS_WIPED,
+      { config: { ...STATIC, onRemoval: 'exit' } },
+    ],
+    ['is refused then without a leader', [member('b', OURS), member('c', hasRun('a', OURS))], REFUSES_AS_WIPED],
     ['stands by if it was removed', [member('b', without('a', OURS))], standsBy(OURS)],
     [
       'is refused if it was removed, with --on-removal=exit',
@@ -226,7 +234,8 @@ describe('with --initial-cluster-state=existing, a machine', () => {
     ['gives up after ten attempts', [down('b'), empty('c')], refuses(/none of .*b.test.* answers/), attempt(10, 0)],
     ['retries while it is not listed', [member('b', OTHER)], retries(/2 of 3/), attempt(5, 2)],
     ['gives up after three such answers', [member('b', OTHER)], refuses(/run "member add a /), attempt(5, 3)],
-    ['is refused if it has run before', [member('b', hasRun('a', ADDED))], REFUSES_AS_WIPED],
+    ['stands by if it has run before', [member('b', led(hasRun('a', ADDED)))], standsBy(ADDED)],
+    ['is refused then without a leader', [member('b', hasRun('a', ADDED))], REFUSES_AS_WIPED],
     ['is refused if two clusters answer', [member('b', ADDED), member('c', OURS)], refuses(/two clusters/)],
   ]);
 });

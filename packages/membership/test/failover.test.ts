@@ -145,7 +145,7 @@ describe('a voter that becomes unreachable', () => {
       does: [],
       holds: expect.arrayContaining(['3 silent-delay']),
     });
-    expect(planned(trio(lost)).does).toEqual([]);
+    expect(planned(trio(lost)).does).toEqual(['size 3']);
     expect(planned(trio({ lost: true }), { activeSize: 3 }).does).toEqual([]);
     // Swapped out before, it is a learner, and as lost.
     const swapped = [voter(1), voter(2), voter(4), learner(3, lost)];

@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberView } from '../src/index.js';
+import { sizeAfter, sizeToSurvive, sizeToVote } from '../src/internal/index.js';
 import { fateOf, voters } from './fate.js';
-import { learner, NOW_MS, planned, standby } from './views.js';
+import { learner, NOW_MS, planned, policy, silentFor, standby, view } from './views.js';
 
 describe('an activeSize of auto', () => {
   const STANDBY = { standbys: [standby(20)] };
   const fixed = (size: number, why: string, places: number): string =>
-    `size ${size} | set activeSize to ${size}: ${why} while it was auto; the number of voters, joining ones included, is ${places}`;
+    `size ${size} | set activeSize to ${size}: ${why}, and the number of voters is ${places}`;
 
   it.each<[string, Partial<MemberView>, number, number]>([
-    ['a learner that was added to vote', { promotion: 'join' }, 4, 5],
+    ['no learner that has yet to vote', { promotion: 'join' }, 3, 3],
     ['no learner that waits for a command', { promotion: 'manual' }, 3, 3],
     ['no learner that is drained', { promotion: 'join', draining: true }, 3, 3],
     ['no learner that replaces a voter', { promotion: 'join', replaces: 3 }, 3, 3],
@@ -25,8 +26,57 @@ describe('an activeSize of auto', () => {
   it('is fixed at nine at most; beyond that the operator is asked', () => {
     expect(planned(voters(9), {}, STANDBY)).toMatchObject({ does: ['size 9'], holds: [] });
     expect(fateOf(0, voters(10), {}, STANDBY)).toEqual([
-      'size | standbys registered, and activeSize is auto; it cannot be fixed at 11, set it to 1 to 9',
+      'size | standbys registered, and the number of voters is 10; activeSize cannot become 11, set it to 1 to 9',
     ]);
+  });
+});
+
+describe('a size that the automation has recorded', () => {
+  const recorded = (activeSize: number) => ({ activeSize, activeSizeBy: 'automation' }) as const;
+  const JOINING = learner(10, { promotion: 'join' });
+
+  it('rises for a learner that was added to vote, once it is ready', () => {
+    expect(planned([...voters(3), JOINING], recorded(3)).does).toEqual(['size 4']);
+    expect(planned([...voters(3), { ...JOINING, match: 0 }], recorded(3)).does).toEqual([]);
+  });
+
+  it('rises neither to two nor beyond nine', () => {
+    expect(planned([...voters(1), JOINING], recorded(1))).toMatchObject({ does: [], holds: ['10 two-voters'] });
+    expect(planned([...voters(9), JOINING], recorded(9)).does).toEqual([]);
+  });
+
+  it('follows no command among replicas, even while their number is unknown', () => {
+    const pods = voters(5, { 1: { ordinal: 0 } });
+    expect(planned([...pods, JOINING], recorded(5)).does).toEqual([]);
+    expect(sizeAfter(view(pods), policy(recorded(5)), 'remove', 5)).toBeUndefined();
+  });
+
+  it('keeps a free place for a learner that has not started, until learnerStall', () => {
+    const after = (ms: number) =>
+      planned([...voters(2), { ...JOINING, ...silentFor(ms), started: false }], recorded(3), {
+        standbys: [standby(20)],
+      });
+    expect([after(299_000).does, after(300_000).does]).toEqual([[], ['reserve 20 size 0']]);
+  });
+});
+
+describe('the size to advise', () => {
+  it('is given for the learners that a set size leaves no place for', () => {
+    const added = [4, 5].map((id) => learner(id, { promotion: 'join', addedAtMs: id }));
+    const advice = (given: Parameters<typeof policy>[0]) =>
+      added.map((one) => sizeToVote(view([...voters(3), ...added]), policy(given), one));
+    expect(advice({ activeSize: 3 })).toEqual([5, 5]);
+    expect(advice({ activeSize: 4 })).toEqual([undefined, 5]);
+    expect(advice({ activeSize: 3, activeSizeBy: 'automation' })).toEqual([undefined, undefined]);
+  });
+
+  it('is three for one voter beside two standbys that could vote', () => {
+    const advice = (standbyOnly: boolean) =>
+      sizeToSurvive(
+        view(voters(1), { standbys: [standby(20), standby(21, { standbyOnly })] }),
+        policy({ activeSize: 1 }),
+      );
+    expect([advice(false), advice(true)]).toEqual([3, undefined]);
   });
 });
 

@@ -99,7 +99,7 @@ describe('standbys', () => {
     expect(later.full.nextCheckAtMs).toBe(1_000_001);
   });
 
-  it('set activeSize to the number of current and joining voters when the first one registers', () => {
+  it('set activeSize to the number of voters when the first one registers', () => {
     const joining = learner(4, { promotion: 'join', match: 0, started: false });
     const standbys = [standby(9)];
     expect(planned([...PAIR, voter(3)], {}, { standbys }).does).toEqual(['size 3']);
@@ -117,12 +117,12 @@ describe('standbys', () => {
     expect(planned([...PAIR, drained, successor], {}, { standbys }).does).toContain('size 3');
   });
 
-  it('are named as the reason for a fixed activeSize, together with the voters that leave', () => {
+  it('fix an activeSize whose origin the plan names, together with the voters that leave', () => {
     const members = [...PAIR, voter(3, { draining: true }), voter(4), learner(5)];
     const { full } = planned(members, { activeSize: 3, activeSizeBy: 'automation' });
     expect(full.holds.find(({ memberId }) => memberId === 5)?.text).toBe(
       'n5 (0000000000000005) is ready; no voter is missing: there are 4 voters (n3 (0000000000000003) to leave), ' +
-        'and activeSize is 3 (fixed when the first standby came; policy set changes it)',
+        'and activeSize is 3 (it follows the voters that you add and remove)',
     );
   });
 

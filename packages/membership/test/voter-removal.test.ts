@@ -77,7 +77,7 @@ describe('a leader that is to be removed', () => {
 });
 
 describe('maxAutoRemovals', () => {
-  const REMOVED = 'remove 4 over-size, counted | remove n4: there are 4 voters, and activeSize is 3';
+  const REMOVED = 'remove 4 silent, counted | remove n4: it has been unreachable for 30m';
   const waits = (who: string, most: number): string =>
     `the removal of ${who} waits: the automation removes at most ${most} in 5m (maxAutoRemovals, removalWindow)`;
 
@@ -90,13 +90,13 @@ describe('maxAutoRemovals', () => {
     [0, [], `removal-limit | ${waits('n4', 0)}`],
   ])('of %i, with removals %j seconds ago, decides if and when another is allowed', (most, ages, fate) => {
     const removals = ages.map((seconds) => ({ atMs: NOW_MS - seconds * 1_000, memberIds: [9] }));
-    expect(fateOf(4, voters(4), { activeSize: 3, maxAutoRemovals: most }, { removals })).toEqual([fate]);
+    const members = voters(4, { 4: silentFor(1_800_000) });
+    const lines = fateOf(4, members, { activeSize: 4, maxAutoRemovals: most }, { removals });
+    expect(lines.filter((line) => !line.startsWith('no-standby'))).toEqual([fate]);
   });
 
-  it('holds back both voters of a joint removal', () => {
-    expect(fateOf(3, voters(3), { activeSize: 1, maxAutoRemovals: 0 })).toEqual([
-      `removal-limit | ${waits('n3 and n2', 0)}`,
-    ]);
+  it('does not hold back a lower activeSize', () => {
+    expect(planned(voters(4), { activeSize: 3, maxAutoRemovals: 0 }).does).toEqual(['remove 4 over-size']);
   });
 });
 
@@ -135,7 +135,7 @@ describe('with more voters than activeSize', () => {
 
   it('two are removed at once only from three to one', () => {
     expect(fateOf(3, voters(3), { activeSize: 1 })).toEqual([
-      'remove 2,3 over-size, counted | remove n3 and n2: there are 3 voters, and activeSize is 1',
+      'remove 2,3 over-size | remove n3 and n2: there are 3 voters, and activeSize is 1',
     ]);
     expect(planned(voters(5), { activeSize: 3 }).does).toEqual(['remove 5 over-size']);
     expect(planned(voters(4, { 4: PINNED }), { activeSize: 1 }).does).toEqual(['remove 3 over-size']);

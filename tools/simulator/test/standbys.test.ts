@@ -234,6 +234,21 @@ test('a flapping voter is replaced by a standby, and stays a learner with an ala
   });
 });
 
+test('a voter that restarts cleanly again and again is not flapping', async () => {
+  await withFleet({ voters: 3 }, async (fleet) => {
+    fleet.add(4);
+    await begin(fleet, 3);
+    const restarted = fleet.machine(follower(fleet));
+    for (let time = 1; time <= 4; time++) {
+      restarted.stop();
+      await fleet.run(5 * SECOND_MS);
+      restarted.start();
+      await fleet.run(5 * SECOND_MS);
+    }
+    expect([fleet.voters, fleet.standbys, fleet.view.alarms]).toEqual([names(1, 3), ['m4'], []]);
+  });
+});
+
 test('a standby-only machine is never activated, and an alarm reports that there is no replacement', async () => {
   await withFleet({ voters: 3 }, async (fleet) => {
     fleet.add(3);

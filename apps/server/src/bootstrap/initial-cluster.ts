@@ -8,7 +8,6 @@ import {
   ownEntries,
   planJoin,
   refuseIfTwoClusters,
-  type StartRefusal,
 } from '@understudy/cluster/internal';
 import { clusterFromFlags, sameUrls } from '@understudy/data-dir';
 import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
@@ -33,7 +32,7 @@ export function joinAsAdded(answers: Answers, config: Config): Decision {
 
 function joinAs(own: MemberView, report: ClusterReport, config: Config): Decision {
   const plan = planJoin(Number.parseInt(own.id, 16), report);
-  return refuseIfWiped(plan.clusterId, [own], config) ?? plan;
+  return ifWiped(plan.clusterId, [own], [report], config) ?? plan;
 }
 
 function retryJoin({ reports: [report], attempts }: Answers, config: Config): Decision {
@@ -84,13 +83,23 @@ export function startAsInitialMember(reports: readonly ClusterReport[], config: 
     contacts: members.map(({ id, peerUrls }) => ({ id, peerUrls })),
     founders: report === undefined ? {} : initialDirectoriesIn(report),
   };
-  return refuseIfWiped(clusterId, known, config) ?? plan;
+  return ifWiped(clusterId, known, reports, config) ?? plan;
 }
 
-/** A member that has lost its data directory has lost its votes and acknowledgements: it must not vote again. */
-function refuseIfWiped(clusterId: number, known: readonly MemberView[], { dataDir }: Config): StartRefusal | null {
+/**
+ * A member that has lost its data directory has lost its votes and acknowledgements: it must not vote again. Its machine
+ * stands by if there is a leader, which can give it a new id.
+ */
+function ifWiped(
+  clusterId: number,
+  known: readonly MemberView[],
+  reports: readonly ClusterReport[],
+  { dataDir, onRemoval }: Config,
+): Decision | null {
   const started = known.find(({ directoryId }) => directoryId !== '');
   if (started === undefined) return null;
+  const cluster = reports.find(({ leaderId }) => leaderId !== '');
+  if (cluster !== undefined && onRemoval === 'standby') return { kind: 'standby', cluster };
   return { kind: 'refuse', error: new WipedError(dataDir, { clusterId, memberId: Number.parseInt(started.id, 16) }) };
 }
 

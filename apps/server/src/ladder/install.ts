@@ -36,7 +36,15 @@ export function startLadder(
     connectionOf: (registrationId: number) => standbys.registrar.connectionOf(registrationId),
     onVerdict: (registrationId: number, verdict: Verdict) => standbys.registrar.setVerdict(registrationId, verdict),
   };
-  const ladder = assembleLadder({ member, policy, standbys: standbys.registrar, metrics, replicaSet, inspection });
+  const ladder = assembleLadder({
+    member,
+    policy,
+    standbys: standbys.registrar,
+    transport: opened.transport,
+    metrics,
+    replicaSet,
+    inspection,
+  });
   for (const task of [ladder.version, ladder.executor, ladder.departures, standbys]) tasks.add(task);
   member.state.on('members', () => ladder.version.check());
   member.metrics.include(

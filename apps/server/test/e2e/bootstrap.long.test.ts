@@ -212,12 +212,29 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     await says(standby, new RegExp(`${clusterId}.*registered as a standby`));
   });
 
+  it('a wiped voter that stood by bootstraps nothing when no other answers, and then votes again', async () => {
+    const [a, b, c] = await three();
+    await wipe(a);
+    await put(b);
+    start(a);
+    await says(a, /it is to be removed first/);
+    await kill(a, b, c);
+    start(a);
+    await waitUntil('it remembers its cluster', () => memoryOf(a), PATIENCE_MS);
+    start(b, c);
+    const votes = async () => (await reportOf(a)).members.filter(({ isLearner }) => !isLearner).length === 3;
+    await waitUntil('it votes', votes, 2 * PATIENCE_MS);
+    expect(await hasKey(a, true)).toBe(true);
+  });
+
   it('a wiped voter that was refused bootstraps nothing later, when no other answers', async () => {
     const [a, b, c] = await three();
     await wipe(a);
+    await kill(b);
+    await waitUntil('there is no leader', async () => (await reportOf(c)).leaderId === '', PATIENCE_MS);
     start(a);
     expect(await a.process.exited()).toMatchObject({ code: 1 });
-    await kill(b, c);
+    await kill(c);
     start(a);
     expect(await a.process.exited()).toMatchObject({ code: 1 });
     expect(a.process.output).toMatch(/delete \S+wiped/);

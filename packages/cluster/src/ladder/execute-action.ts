@@ -19,6 +19,8 @@ export interface ExecuteActionDeps {
   readonly standbys: StandbyRegistry;
   /** `AutomationTable.commands` when the action was planned. */
   readonly commands: number;
+  /** Whether an operator's command is between its entries. */
+  readonly isSuspended?: () => boolean;
   /** Validates a learner as it is now: the log may have grown by any amount since the plan. */
   readonly checkPromote?: (id: number) => CheckResult;
 }
@@ -99,7 +101,8 @@ async function othersAnswer({ node, config, id }: LocalMember, leavingIds: reado
   return false;
 }
 
-function whyOutdated({ member, standbys, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {
+function whyOutdated(deps: ExecuteActionDeps, action: Action): string | null {
+  const { member, standbys, commands, isSuspended, checkPromote } = deps;
   const { term, configIndex } = action;
   const { node, state } = member;
   const status = node.status();
@@ -109,6 +112,7 @@ function whyOutdated({ member, standbys, commands, checkPromote }: ExecuteAction
     return `planned for the configuration of index ${configIndex}, and it is that of ${status.confIndex}`;
   }
   if (state.ladder.commands !== commands) return 'an operator has changed the policy or a drain since it was planned';
+  if (isSuspended?.()) return "an operator's command is under way";
   if (action.type === 'activate') {
     const standby = standbys.views(performance.now()).find((one) => one.registrationId === action.registrationId);
     if (standby?.untrusted !== undefined) return 'the standby is not trusted';
@@ -158,7 +162,8 @@ async function run(deps: ExecuteActionDeps, action: Action): Promise<number> {
   }
 }
 
-async function setActiveSize(member: LocalMember, size: number): Promise<void> {
+/** Records a size that no operator has set. Rejects if another change of the policy comes first. */
+export async function setActiveSize(member: LocalMember, size: number): Promise<void> {
   const { policyVersion } = member.state.ladder;
   const set = { activeSize: size, activeSizeBy: 'automation' };
   const outcome = await member.changeTable('setPolicy', { version: policyVersion, set, reset: [] });

@@ -14,6 +14,7 @@ import {
   type Policy,
   plan,
 } from '@understudy/membership';
+import type { WsTransport } from '@understudy/transport-ws';
 import type { LocalMember } from '../member/local-member.js';
 import type { StandbyRegistry } from '../registry/standby-registry.js';
 import { repeat } from '../runtime/repeat.js';
@@ -49,6 +50,8 @@ export interface ExecutorDeps<Inspector> {
   readonly member: LocalMember;
   readonly policy: CurrentPolicy;
   readonly standbys: StandbyRegistry;
+  /** Without it, a member's clean shutdown looks like any other outage. */
+  readonly transport?: Pick<WsTransport, 'peerDetails'>;
   readonly metrics?: LadderObserver;
   readonly replicaSet?: ReplicaSet | undefined;
   /** Without it, no machine is inspected, and all are unverified. */
@@ -65,6 +68,8 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   #round: NodeJS.Timeout | null = null;
   #roundAtMs = Number.POSITIVE_INFINITY;
   #acting = false;
+  /** How many calls of `suspendDuring` are running. */
+  #suspensions = 0;
   #stopped = false;
   /** The term in which this member led at the last observation; 0 if it did not lead. */
   #ledTerm = 0;
@@ -98,6 +103,17 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   /** Called after an event on which a plan may depend. */
   poke(): void {
     this.#planAt(performance.now() + PAUSE_MS);
+  }
+
+  /** Proposes nothing during a command of several entries, so that no plan acts on half of it. */
+  async suspendDuring(command: () => Promise<void>): Promise<void> {
+    this.#suspensions += 1;
+    try {
+      await command();
+    } finally {
+      this.#suspensions -= 1;
+      this.poke();
+    }
   }
 
   stop(): void {
@@ -144,7 +160,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   }
 
   #observe(): void {
-    const { member, policy, metrics } = this.#deps;
+    const { member, policy, metrics, transport } = this.#deps;
     if (!member.node.isLeader) {
       if (this.#ledTerm !== 0) {
         this.#alarms.clear();
@@ -162,7 +178,10 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
       this.#proposeInitialPolicy();
     }
     const context = { lastIndex: status.lastIndex, ...policy.policy };
-    if (this.#history.observe(observeMembers(member, status), context, nowMs)) this.poke();
+    const observations = observeMembers(member, status).map((one) =>
+      !one.answers && transport?.peerDetails(one.id)?.hasStopped ? { ...one, hasStopped: true } : one,
+    );
+    if (this.#history.observe(observations, context, nowMs)) this.poke();
     const replicas = replicasOf(this.#deps.replicaSet)?.count;
     if (replicas !== this.#replicas) this.poke();
     this.#replicas = replicas;
@@ -208,7 +227,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     const alarms = countBy(this.#alarms.list, ({ alarm }) => alarm);
     metrics?.planned({ slack: now.slack, holds: countBy(now.holds, ({ reason }) => reason), alarms });
     if (now.nextCheckAtMs !== null) this.#planAt(Math.max(now.nextCheckAtMs, performance.now() + PAUSE_MS));
-    if (now.actions.length === 0) return;
+    if (now.actions.length === 0 || this.#suspensions > 0) return;
     if (performance.now() < this.#notBeforeMs) {
       this.#planAt(this.#notBeforeMs);
       return;
@@ -226,7 +245,8 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   async #act(actions: readonly Action[], commands: number): Promise<void> {
     const { member, policy, standbys } = this.#deps;
     const check = (id: number): CheckResult => checkPromote(this.view(), id, policy.policy);
-    const deps = { member, alarms: this.#alarms, standbys, commands, checkPromote: check };
+    const isSuspended = (): boolean => this.#suspensions > 0;
+    const deps = { member, alarms: this.#alarms, standbys, commands, isSuspended, checkPromote: check };
     for (const action of actions) {
       if (this.#stopped) return;
       const { term } = action;

@@ -23,6 +23,7 @@ import {
   pickTransferTarget,
   type RefusalReason,
 } from '@understudy/membership';
+import { type SizingCommand, sizeAfter } from '@understudy/membership/internal';
 import type { ConfChange } from '@understudy/raft-core';
 import { RaftNodeError } from '@understudy/raft-node';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
@@ -31,6 +32,7 @@ import type { MemberRecord } from '../records/member-record.js';
 import { unknownMember } from '../runtime/errors.js';
 import { withTimeout } from '../runtime/waiting.js';
 import type { CurrentPolicy } from './current-policy.js';
+import { setActiveSize } from './execute-action.js';
 import type { LadderExecutor } from './executor.js';
 import { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from './operator-change.js';
 import { SYSTEM_ID_AND_CLOCK, unusedId } from './planned-change.js';
@@ -52,7 +54,7 @@ export class RefusedChange extends Error {
 export interface MemberCommandsDeps {
   readonly member: LocalMember;
   readonly policy: CurrentPolicy;
-  readonly executor: Pick<LadderExecutor, 'view'>;
+  readonly executor: Pick<LadderExecutor, 'view' | 'suspendDuring'>;
 }
 
 export class MemberCommands<Call extends TimeLimit = TimeLimit> {
@@ -86,7 +88,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
       const record = this.#find(id);
       this.#validate((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
-      await this.#change(removal(record), call);
+      await this.#withSize('remove', id, () => this.#change(removal(record), call));
     });
   }
 
@@ -114,7 +116,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
       // Demoting a voter removes a vote, exactly as removing the voter does.
       this.#validate((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
-      await this.#change(demotion(record), call);
+      await this.#withSize('remove', id, () => this.#change(demotion(record), call));
     });
   }
 
@@ -128,16 +130,16 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   async replaceByStandby(id: number, call: Call): Promise<void> {
     this.#find(id);
     this.#validate((view) => checkReplaceByStandby(view, id, this.#deps.policy.policy));
-    await this.drain(id, true, call);
+    this.#validate((view) => checkDrain(view, id, this.#deps.policy.policy));
+    await this.#markDraining(id, true, call);
   }
 
   /** Marks a member to be replaced and removed automatically, or removes the mark. */
   async drain(id: number, draining: boolean, call: Call): Promise<void> {
-    const { member, policy } = this.#deps;
+    const { policy } = this.#deps;
     this.#find(id);
     this.#validate((view) => (draining ? checkDrain(view, id, policy.policy) : checkDrainCancel(view, id)));
-    const outcome = await member.changeTable('setDrain', { id, draining }, call);
-    if (!outcome.ok) throw this.#deps.member.convertError(unknownMember(formatId(id)));
+    await this.#withSize(draining ? 'drain' : 'cancel-drain', id, () => this.#markDraining(id, draining, call));
   }
 
   /** Rejects if leadership must not go to this voter. A link of a voter that has just started gets time to come up. */
@@ -210,6 +212,32 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   /** Waits until this leader has applied an entry of its own term. The next attempt reports other errors. */
   async #ready(timeoutMs: number): Promise<void> {
     await this.#deps.member.node.readBarrier({ timeoutMs }).catch(() => undefined);
+  }
+
+  /**
+   * Makes the change, and the change of the size that follows from it. A size is raised first and lowered last: if the
+   * leader fails in between, the size is one too high, which costs no voter.
+   */
+  #withSize(command: SizingCommand, id: number, change: () => Promise<void>): Promise<void> {
+    const { member, policy, executor } = this.#deps;
+    const before = executor.view();
+    const resize = async (): Promise<void> => {
+      const size = sizeAfter(before, policy.policy, command, id);
+      if (size !== undefined) await setActiveSize(member, size);
+    };
+    return executor.suspendDuring(async () => {
+      if (command === 'cancel-drain') return resize().then(change);
+      await change();
+      await resize().catch((err: unknown) =>
+        member.logger.warn({ err }, `activeSize may not have been lowered; check it, and use ${member.advice.setSize}`),
+      );
+    });
+  }
+
+  async #markDraining(id: number, draining: boolean, call: Call): Promise<void> {
+    const { member } = this.#deps;
+    const outcome = await member.changeTable('setDrain', { id, draining }, call);
+    if (!outcome.ok) throw member.convertError(unknownMember(formatId(id)));
   }
 
   async #change(change: ConfChange, call: Call): Promise<void> {

@@ -117,10 +117,10 @@ export class StandbyAdmission {
     }
     this.#onClaim();
     const { activeSize, paused } = this.#policy();
-    const { advice } = this.#member;
+    const { advice, state } = this.#member;
     const when = paused
       ? `after ${advice.resume}`
-      : activeSize === 'auto'
+      : activeSize === 'auto' && !state.confState.voters.includes(owner.id)
         ? `once the size is set, with ${advice.setSize}`
         : 'when the member has been unreachable for failoverAfter';
     return `this machine has no data, and ${who} has its peer URLs; it is to be removed first, which the leader does by itself ${when}`;

@@ -118,8 +118,8 @@ export interface AlarmAction extends Planned {
 }
 
 /**
- * Sets `activeSize`: from the number of replicas, or, if it was `auto`, because the first standby registered or a voter
- * leaves. Changes the policy.
+ * Sets `activeSize` from the number of replicas, or from the voters if no operator has set it. The executor also sets
+ * `activeSizeBy`. Changes the policy.
  */
 export interface FixSizeAction extends Planned {
   readonly type: 'fix-active-size';

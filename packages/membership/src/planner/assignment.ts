@@ -4,16 +4,16 @@
  */
 
 import { shortfallRank } from '../fitness/shortfall.js';
-import { waitedForUntil } from '../rules/down-time.js';
+import { stallDueAt, waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { paceDueAt, paceOf } from '../rules/pace.js';
 import { lagOf, type MemberView } from '../view/cluster-view.js';
 import { isLost } from '../view/fault.js';
-import { ordinalRank } from '../view/replicas.js';
+import { isLeaver, ordinalRank } from '../view/replicas.js';
 import type { Hold } from './hold.js';
 import type { Need } from './need.js';
 import { compareRanks } from './over-size.js';
-import { holdLearner, triggersOf, whyUnfit } from './promotion.js';
+import { holdLearner, joinsAnyway, triggersOf, whyUnfit } from './promotion.js';
 import { replacedBy, type Situation } from './situation.js';
 import { ZoneSpread } from './zone-spread.js';
 
@@ -56,11 +56,22 @@ export function suits(situation: Situation, learner: MemberView, need: Need): bo
   if (old !== undefined) return old.id === need.forMemberId && isHopeful(situation, learner);
   const triggers = triggersOf(learner, situation.policy);
   const fits = need.purpose === 'failover' ? triggers.failover : triggers.size || triggers.join;
-  return fits && isHopeful(situation, learner);
+  return fits && (isHopeful(situation, learner) || isKeptFor(situation, learner, need));
+}
+
+/**
+ * Whether a free place is kept for a learner that an operator added to vote, and is about to start. If another machine
+ * took the place, that learner would end as one voter more. A failover and a voter that leaves cannot wait so long.
+ */
+function isKeptFor(situation: Situation, learner: MemberView, { purpose }: Need): boolean {
+  const { view, policy, nowMs, leaving } = situation;
+  if (purpose === 'failover' || leaving.some((voter) => isLeaver(view, voter))) return false;
+  const isComing = learner.started ? isHopeful(situation, learner) : nowMs < stallDueAt(learner, policy);
+  return isComing && joinsAnyway(situation, learner);
 }
 
 /** Whether the need asks for a fast learner, and this one has not proved to be one. */
-export function lacksPace({ view }: Pick<Situation, 'view'>, { track }: MemberView, need: Need): boolean {
+export function lacksPace({ view }: Situation, { track }: MemberView, need: Need): boolean {
   return need.wantsFast === true && paceOf(track, view.electionTimeoutMs) !== 'fast';
 }
 
@@ -76,15 +87,18 @@ export function countLearners(situation: Situation): number {
 }
 
 function rankFor(
-  { view }: Situation,
+  situation: Situation,
   learner: MemberView,
   need: Need,
   readiness: Readiness,
   zones: ZoneSpread,
 ): number[] {
+  const { view } = situation;
   return [
     learner.replaces !== 0 && learner.replaces === need.forMemberId ? 0 : 1,
-    readiness.get(learner.id) === undefined && !lacksPace({ view }, learner, need) ? 0 : 1,
+    isKeptFor(situation, learner, need) ? 0 : 1,
+    readiness.get(learner.id) === undefined && !lacksPace(situation, learner, need) ? 0 : 1,
+    joinsAnyway(situation, learner) ? 0 : 1,
     shortfallRank(view, learner),
     // A failover learner can do nothing else, so it goes first and the others stay free.
     learner.promotion === 'failover' ? 0 : 1,

@@ -1,6 +1,6 @@
 /**
- * Removes a voter that has been silent for `removeDelayMs`, if `activeSize` is set. Before that it is only swapped: if
- * it comes back, it is still a member and has its own log. Its removal never lowers the slack.
+ * Removes a voter that has been silent for `removeDelayMs`, unless `activeSize` is `auto`. Before that it is only swapped:
+ * if it comes back, it is still a member and has its own log. Its removal never lowers the slack.
  *
  * If its machine came back without its data, the voter cannot return. It is removed after `failoverAfterMs`, so that
  * the machine can register and be activated under a new id. So is a voter that never votes again, also while
@@ -32,8 +32,9 @@ function planOne(situation: Situation, voter: MemberView): Step {
     return hold(holdMember(voter, 'flapping', text, flapsUntilMs));
   }
   if (!sized) {
-    const why = voter.lost ? describeLoss(voter, who) : silence;
-    const text = `${why}; while activeSize is auto, only a command removes it`;
+    const text = voter.lost
+      ? `${describeLoss(voter, who)}; it is removed once activeSize has recorded its place`
+      : `${silence}; while activeSize is auto, only a command removes it`;
     return hold(holdMember(voter, 'size', text));
   }
   const dueAtMs = removalDueAt(voter, policy);

@@ -27,9 +27,8 @@ export function planOverSize(situation: Situation): Step {
   const members: [MemberView, ...MemberView[]] = both ? [worst, second] : [worst];
   const text = `remove ${members.map(describeMember).join(' and ')}: ${describeSize(situation)}`;
   const slackFloor = toleranceOf(target);
-  // Scaling the replicas down is an explicit request, so `maxAutoRemovals` does not apply.
-  const automatic = worst.ordinal == null;
-  return removeVoters(situation, { members, cause: 'over-size', automatic, slackFloor, text });
+  // Only an operator lowers the size, so `maxAutoRemovals` does not apply.
+  return removeVoters(situation, { members, cause: 'over-size', automatic: false, slackFloor, text });
 }
 
 /**
@@ -41,6 +40,7 @@ export function worstFirst(situation: Situation, voters: readonly MemberView[]):
   if (voters.length < 2) return [...voters];
   const { view, policy, nowMs } = situation;
   const zones = new ZoneSpread(situation);
+  const wasLowered = situation.followsCommands && situation.excess > 0;
   const standsIn = ({ replaces }: MemberView): boolean => voters.some(({ id }) => id === replaces);
   const areReplicas = voters.some(({ ordinal }) => ordinal != null);
   const rank = (voter: MemberView): number[] => [
@@ -51,6 +51,8 @@ export function worstFirst(situation: Situation, voters: readonly MemberView[]):
     -cutOffFrom(voter, situation.staying).length,
     voter.slowByMs ? 0 : 1,
     standsIn(voter) ? 0 : 1,
+    // The operator has replaced a failed voter, so a former standby goes rather than the new machine.
+    wasLowered && voter.origin === 'automation' ? 0 : 1,
     // Of two voters, the second was promoted to take the only vote, and removing it would repeat the move.
     situation.voters.length > 2 && isUndersized(view, voter, situation.voters) ? 0 : 1,
     ...(areReplicas ? [-zones.votersIn(voter.zone), -ordinalRank(voter)] : []),

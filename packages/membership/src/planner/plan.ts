@@ -67,7 +67,7 @@ function decide(situation: Situation): { readonly actions: Action[]; readonly ho
   const move = repairs.length > 0 ? NO_MOVE : chooseMove(situation, readiness);
   const assignments = [...assignLearners(situation, repairs, readiness), ...move.assignments];
   const standbys = planStandbys(situation, assignments);
-  const size = planFixSize(situation);
+  const size = planFixSize(situation, assignments, readiness);
   const { candidate, holds } = firstOf([
     planSwap(situation, assignments, readiness),
     planPromotion(situation, assignments, readiness),

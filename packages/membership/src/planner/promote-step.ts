@@ -8,7 +8,7 @@ import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js'
 import type { Assignment, Readiness } from './assignment.js';
 import type { Hold } from './hold.js';
 import { isMoveBySwap } from './move-step.js';
-import { triggersOf } from './promotion.js';
+import { isJoining, joinsAnyway, triggersOf } from './promotion.js';
 import { holdMember, replacedBy, type Situation } from './situation.js';
 import { describeSize } from './size-text.js';
 import { act, type Step, stamp } from './step.js';
@@ -31,17 +31,18 @@ export function planPromotion(situation: Situation, assignments: readonly Assign
     holds.push(
       chosen.length > 0
         ? holdMember(learner, 'next', `${who} is ready, and waits for the change that goes first`)
-        : holdMember(
-            learner,
-            'two-voters',
-            `${who} is ready, and waits for a second learner: two voters stop when either fails`,
-          ),
+        : holdAlone(learner),
     );
   }
   if (chosen.length === 0) return { candidate: null, holds };
   const ids = chosen.map(({ id }) => id).sort((a, b) => a - b);
   const who = chosen.map((learner) => `${describeMember(learner)}, ${lagOf(situation.view, learner)} entries behind`);
   return act({ type: 'promote', memberIds: ids, ...stamp(situation, `promote ${who.join(' and ')}`) }, ids, holds);
+}
+
+function holdAlone(learner: MemberView): Hold {
+  const text = `${describeMember(learner)} is ready, and waits for a second learner: two voters stop when either fails`;
+  return holdMember(learner, 'two-voters', text);
 }
 
 function holdManual(situation: Situation, learner: MemberView): Hold | undefined {
@@ -54,7 +55,7 @@ function holdManual(situation: Situation, learner: MemberView): Hold | undefined
 
 /** Learners that may become voters now, in order. */
 function inOrder(situation: Situation, assignments: readonly Assignment[], ready: readonly MemberView[]): MemberView[] {
-  const { view, policy, sized } = situation;
+  const { view, sized } = situation;
   const posted = assignments
     .filter(({ need }) => need.purpose !== 'failover' && !isMoveBySwap(situation, need))
     .flatMap(({ learner }) => (learner !== undefined && ready.includes(learner) ? [learner] : []));
@@ -62,9 +63,7 @@ function inOrder(situation: Situation, assignments: readonly Assignment[], ready
   const byLag = (a: MemberView, b: MemberView): number => lagOf(view, a) - lagOf(view, b) || a.id - b.id;
   const others = ready.filter(({ id }) => !busy.has(id));
   const replacing = others.filter((learner) => replacedBy(situation, learner) !== undefined).sort(byLag);
-  const joining = others
-    .filter((learner) => !sized && !replacing.includes(learner) && triggersOf(learner, policy).join)
-    .sort(byLag);
+  const joining = others.filter((learner) => !sized && isJoining(situation, learner)).sort(byLag);
   return [...posted, ...replacing, ...joining];
 }
 
@@ -88,6 +87,7 @@ function holdUnwanted(situation: Situation, assignments: readonly Assignment[], 
     const { dueAtMs, text, movesTo } = assignment.need;
     return [holdMember(learner, movesTo ? 'next' : 'suspect', `${who} is ready to take a place: ${text}`, dueAtMs)];
   }
+  if (situation.voters.length === 1 && joinsAnyway(situation, learner)) return [holdAlone(learner)];
   const { join, size, failover } = triggersOf(learner, policy);
   if (failover && !join && !size)
     return [holdMember(learner, 'spare', `${who} is ready, and kept for a voter that becomes unreachable`)];

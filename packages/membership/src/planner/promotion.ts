@@ -27,6 +27,18 @@ export function triggersOf(member: MemberView, policy: Policy): PromoteTriggers 
   return isAutomations(member) ? { ...triggers, join: false } : triggers;
 }
 
+/** Whether an operator added the learner as one more voter. */
+export function isJoining(situation: Situation, learner: MemberView): boolean {
+  return (
+    triggersOf(learner, situation.policy).join && !learner.draining && replacedBy(situation, learner) === undefined
+  );
+}
+
+/** Whether the learner gets a vote even if no place is free. */
+export function joinsAnyway(situation: Situation, learner: MemberView): boolean {
+  return situation.followsCommands && isJoining(situation, learner);
+}
+
 /**
  * Whether an operator added the learner to vote, or a voter that leaves waits for it: it only needs to be in sync, not
  * to have been so for long.

@@ -25,8 +25,10 @@ export interface Situation {
    * two, the target is three: two voters stop when either fails.
    */
   readonly target: number;
-  /** `activeSize` is set. */
+  /** `activeSize` is a number. */
   readonly sized: boolean;
+  /** Neither an operator nor the replicas have set the size, so it follows the operator's commands on members. */
+  readonly followsCommands: boolean;
   /** How many voters there are beyond the target, without those that an operator added beyond it. */
   readonly excess: number;
   readonly slack: number;
@@ -43,8 +45,10 @@ export function assess(given: ClusterView, policy: Policy, nowMs: number): Situa
   const leavesTwo = staying.length === 2 && leaving.some(({ draining }) => draining);
   const target = policy.activeSize === 'auto' ? staying.length + (leavesTwo ? 1 : 0) : policy.activeSize;
   const pinned = staying.filter((voter) => voter.pinned).length;
+  const areReplicas = view.replicas != null || voters.some(({ ordinal }) => ordinal != null);
+  const followsCommands = !sized || (policy.activeSizeBy === 'automation' && !areReplicas);
   return {
-    ...{ view, policy, nowMs, voters, leaving, staying, sized, target },
+    ...{ view, policy, nowMs, voters, leaving, staying, sized, followsCommands, target },
     learners: membersInRole(view, MemberRole.Learner),
     readers: membersInRole(view, MemberRole.Reader),
     excess: Math.max(0, staying.length - pinned - target),

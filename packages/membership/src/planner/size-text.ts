@@ -14,6 +14,6 @@ export function describeSize({ view, voters, leaving, policy }: Situation): stri
     const unknown = view.replicas == null ? ', whose number is unknown now' : '';
     return `${there}${away}, and activeSize is ${activeSize} (it follows the replicas${unknown})`;
   }
-  const own = activeSizeBy === 'automation' ? ' (fixed when the first standby came; policy set changes it)' : '';
+  const own = activeSizeBy === 'automation' ? ' (it follows the voters that you add and remove)' : '';
   return `${there}${away}, and activeSize is ${activeSize}${own}`;
 }

@@ -13,7 +13,7 @@ import type { Hold } from './hold.js';
 import type { Need } from './need.js';
 import { compareRanks, worstFirst } from './over-size.js';
 import { type Machine, Placement } from './placement.js';
-import { triggersOf } from './promotion.js';
+import { joinsAnyway } from './promotion.js';
 import { areVotersSteady, holdMember, replacedBy, type Situation } from './situation.js';
 import { whyIneligible } from './standby-choice.js';
 
@@ -62,8 +62,7 @@ function mayMove(situation: Situation): boolean {
 }
 
 function isAvailable(situation: Situation, learner: MemberView): boolean {
-  const joinsAnyway = !situation.sized && triggersOf(learner, situation.policy).join;
-  return !joinsAnyway && suits(situation, learner, ANY_PLACE);
+  return !joinsAnyway(situation, learner) && suits(situation, learner, ANY_PLACE);
 }
 
 function standbysToTry({ view, sized, learners }: Situation, unsteady: readonly MemberView[]): StandbyView[] {

@@ -13,8 +13,8 @@ export interface Policy {
    */
   readonly activeSize: number | 'auto';
   /**
-   * The automation set `activeSize` when a standby came or a voter left, and no operator has changed it since. For
-   * information only.
+   * The automation set `activeSize`, and no operator has set it since. Such a size rises with the voters that an
+   * operator adds, unless it follows replicas.
    */
   readonly activeSizeBy?: 'automation';
   /** When `auto` learners become voters; a learner's own triggers take precedence. */

@@ -57,7 +57,7 @@ export function executeAction(cluster: Cluster, action: Action, nowMs: number, o
       return with_(cluster, { alarms: action.raised ? [...rest, { alarm, memberId }] : rest });
     }
     case 'fix-active-size':
-      return { ...cluster, policy: { ...cluster.policy, activeSize: action.size } };
+      return { ...cluster, policy: { ...cluster.policy, activeSize: action.size, activeSizeBy: 'automation' } };
     case 'transfer-leadership':
       return with_(cluster, { leaderId: action.toId, term: view.term + 1 });
   }

@@ -124,6 +124,11 @@ export const MISTAKES: readonly Mistake[] = [
     planner: lieOfPolicy(({ activeSize }) => (activeSize === 'auto' ? {} : { activeSize: activeSize + 2 })),
   },
   {
+    what: 'raises a size that an operator has set',
+    caughtBy: ['raises the size only'],
+    planner: lieOfPolicy(() => ({ activeSizeBy: 'automation' })),
+  },
+  {
     what: 'shrinks below the size',
     caughtBy: ['keeps to the size'],
     planner: lieOfPolicy(({ activeSize }) =>

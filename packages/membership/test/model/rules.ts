@@ -155,6 +155,15 @@ export const RULES: Readonly<Record<string, Rule>> = {
     const pinned = stay.filter((voter) => voter.pinned).length;
     return stay.length - pinned - action.memberIds.length < policy.activeSize && 'fewer than activeSize';
   },
+  'raises the size only for what an operator added': ({ view, policy }, action) => {
+    if (action.type !== 'fix-active-size' || policy.activeSize === 'auto') return false;
+    if (policy.activeSizeBy === undefined) return 'an operator has set it';
+    if (action.size <= policy.activeSize) return 'it does not rise';
+    const added = view.members.filter(
+      ({ role, pinned, origin, answers }) => pinned || (role === 'learner' && origin === 'operator' && answers),
+    ).length;
+    return (added === 0 || action.size > Math.max(3, policy.activeSize + added)) && `${added} were added`;
+  },
   'never rests at two': ({ view, policy }, action) => {
     const after = votersAfter(view, action);
     if (after.length !== 2 || votersOf(view).length === 2 || policy.activeSize === 2) return false;
@@ -221,7 +230,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
   },
   'removes so many in a window': ({ view, policy, nowMs }, action) => {
     if (action.type !== 'remove') return false;
-    const asked = action.cause === 'drained' || action.cause === 'replaced';
+    const asked = ['drained', 'replaced', 'over-size'].includes(action.cause);
     const isDeadLearner =
       action.cause !== 'surplus' && removed(view, action).every(({ role, answers }) => role === 'learner' && !answers);
     const isExempt = action.cause === 'lost' ? view.exemptsLost === true : isDeadLearner;

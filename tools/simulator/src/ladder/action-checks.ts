@@ -43,9 +43,13 @@ export const ACTION_CHECKS: Readonly<Record<string, (planned: PlannedAction) => 
     const standby = view.standbys.find(({ registrationId }) => registrationId === action.registrationId);
     return intent.dismissed.has(standby?.peerUrls[0] ?? '');
   },
-  'automatic-size': ({ action, view }) =>
-    action.type === 'fix-active-size' &&
-    (action.size % 2 === 0 || action.size < votersOf(view).filter(({ lost }) => !lost).length - 1),
+  'automatic-size': ({ action, view, policy }) => {
+    if (action.type !== 'fix-active-size') return false;
+    if (policy.activeSize === 'auto') return action.size < votersOf(view).filter(({ lost }) => !lost).length - 1;
+    const isAdded = ({ pinned, role, origin }: MemberView): boolean =>
+      pinned || (role === 'learner' && origin === 'operator');
+    return policy.activeSizeBy === undefined || action.size <= policy.activeSize || !view.members.some(isAdded);
+  },
   'flapping-alarm-stays': ({ action, view }) => {
     if (action.type !== 'alarm' || action.alarm !== 'flapping' || action.raised) return false;
     const { falls = [], lookedAtMs = 0 } = view.members.find(({ id }) => id === action.memberId)?.track ?? {};
@@ -66,7 +70,7 @@ function outgoing({ action, view }: PlannedAction): MemberView[] {
   return view.members.filter(({ id }) => ids.includes(id));
 }
 
-/** A swap that takes the vote from an unfit voter, spreads the voters over zones, or lowers an ordinal. */
+/** A swap that takes the vote from an unfit or slow voter, spreads the voters over zones, or lowers an ordinal. */
 function isJustifiedMove(planned: PlannedAction): boolean {
   const { action, view } = planned;
   if (action.type !== 'swap') return false;
@@ -75,7 +79,7 @@ function isJustifiedMove(planned: PlannedAction): boolean {
   const ordinals = (all: readonly MemberView[]): number => all.reduce((sum, { ordinal }) => sum + (ordinal ?? 0), 0);
   const [before, after] = [votersOf(view), votersAfter(planned)];
   const gain = shared(before) - shared(after) || ordinals(before) - ordinals(after);
-  return gain > 0 || outgoing(planned).some((voter) => verdictOf(view, voter).state === 'unfit');
+  return gain > 0 || outgoing(planned).some((voter) => voter.slowByMs || verdictOf(view, voter).state === 'unfit');
 }
 
 function votersAfter(planned: PlannedAction): MemberView[] {

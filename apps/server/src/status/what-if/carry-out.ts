@@ -39,6 +39,10 @@ export function carryOut(model: Model, action: Action): Model {
       return { ...model, alarms: raised ? [...others, { alarm, memberId }] : others };
     }
     case 'fix-active-size':
-      return withPolicy(model, { ...model.policy, activeSize: action.size }, true);
+      return withAutomaticSize(model, action.size);
   }
+}
+
+export function withAutomaticSize(model: Model, activeSize: number): Model {
+  return withPolicy(model, { ...model.policy, activeSize, activeSizeBy: 'automation' }, true);
 }

@@ -26,10 +26,12 @@ import {
   checkUpdate,
   pickTransferTarget,
 } from '@understudy/membership';
+import { type SizingCommand, sizeAfter } from '@understudy/membership/internal';
 import type { WhatIfCommand } from '@understudy/protocol';
 import { canonicalPeerUrls } from '../../ladder/api/cluster-service.js';
 import { DEFAULT_LEAVE_MS } from '../../ladder/api/departure-service.js';
 import { invalid, promotionOf } from '../../ladder/api/ladder-service.js';
+import { withAutomaticSize } from './carry-out.js';
 import { isMember, labelOf, machineNamed, quoted } from './machines.js';
 import { type Model, type ModelMember, withLeader, withMembers, withStandby } from './model.js';
 import { NEW_MEMBER, standbyAt, withChange, withTables } from './table-changes.js';
@@ -56,9 +58,22 @@ const onMember =
     return { ok: false, text: `${labelOf(machine)} is a standby, not a member` };
   };
 
+/** A command that may change a size that no operator has set. */
+const sizing = (type: SizingCommand, tried: MemberCommand): Command =>
+  onMember((model, member, command, options) => {
+    const result = tried(model, member, command, options);
+    const size = sizeAfter(model, model.policy, type, member.id);
+    if (!result.ok || result.model === model || size === undefined) return result;
+    return {
+      ok: true,
+      text: `${result.text}; activeSize becomes ${size}`,
+      model: withAutomaticSize(result.model, size),
+    };
+  });
+
 const COMMANDS: Readonly<Record<string, Command>> = {
   add,
-  remove: onMember((model, { id, ...member }, _command, options) =>
+  remove: sizing('remove', (model, { id, ...member }, _command, options) =>
     checked(checkRemoveMember(model, id, options), `${labelOf(member)} is removed${handOver(model, id).text}`, () =>
       withChange(handOver(model, id).model, removal(recordOf(model.tables, id))),
     ),
@@ -69,7 +84,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       withChange(model, promotionToVoter(recordOf(model.tables, member.id), model.tables.ladder.policyVersion)),
     );
   }),
-  demote: onMember((model, { id, ...member }, _command, options) => {
+  demote: sizing('remove', (model, { id, ...member }, _command, options) => {
     if (member.role !== 'voter') return { ok: true, text: `${labelOf(member)} does not vote anyway`, model };
     const text = `${labelOf(member)} becomes a learner${handOver(model, id).text}`;
     return checked(checkRemoveMember(model, id, options), text, () =>
@@ -83,8 +98,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       withChange(model, urlUpdate(recordOf(model.tables, member.id), peerUrls)),
     );
   }),
-  drain: onMember((model, member) => drain(model, member, ALLOWED)),
-  'cancel-drain': onMember((model, member) =>
+  drain: sizing('drain', (model, member) => drain(model, member, ALLOWED)),
+  'cancel-drain': sizing('cancel-drain', (model, member) =>
     checked(checkDrainCancel(model, member.id), `${labelOf(member)} stays`, () => withDrain(model, member.id, false)),
   ),
   leave: onMember(leave),
