@@ -84,6 +84,11 @@ const KINDS = {
     describeFault('vote-lost'),
     'Remove it, and let its machine join with an empty data directory.',
   ],
+  'data-lost': [
+    'warning',
+    'is back without its data',
+    'Wait: the leader removes the old member, and the machine can then fill a free place.',
+  ],
   recovering: ['warning', 'counts in no quorum until it has refetched its log', ''],
   'needs-approval': ['warning', 'is not activated', ''],
   'second-leader': [
@@ -111,6 +116,8 @@ const KINDS = {
     'There are fewer voters than activeSize',
     'Start another machine with --join, or lower activeSize.',
   ],
+  'waits-for-size': ['info', 'will wait as a learner', ''],
+  'standbys-unused': ['info', 'The cluster survives no failure, while fit standbys wait', ''],
   'zone-majority': [
     'warning',
     'The loss of one zone would stop the cluster',
