@@ -1,16 +1,21 @@
 /**
  * Campaigns and votes. Dissertation, section 3.4; 3.6.1 (who may be voted for), 9.6 (pre-vote), 6.2 and 4.2.3 (members
  * with an active leader ignore candidates), 3.10 (transfer).
+ *
+ * With `patientElections`, no retry discards a vote that is on its way. A member that is storing its vote neither
+ * campaigns nor grants a pre-vote, and a candidate keeps its term and its votes until it wins the next pre-vote. So a new
+ * term begins only if a quorum has no vote left to deliver.
  */
 import { Campaign } from './campaign.js';
 import { addCommitHint } from './commit-hint.js';
 import { isConfChange } from './conf-change-codec.js';
 import { Message, MessageType } from './message.js';
+import type { VoteOutcome } from './quorum.js';
 import type { Raft } from './raft.js';
 import { fail } from './raft-error.js';
 import { StateType } from './ready.js';
 import { broadcastAppend } from './replication.js';
-import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './role.js';
+import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate, castVote } from './role.js';
 
 /**
  * Starts a campaign, unless this member must not: a leader, a learner, or a member with a config change still to apply.
@@ -57,9 +62,10 @@ function rankWithout(raft: Raft, dead: number): number {
   return rank;
 }
 
-/** True if a vote or pre-vote request must be dropped, since this member has an active leader. */
+/** True if a vote or pre-vote request must be dropped, since this member has an active leader or is electing one. */
 export function ignoresCandidate(raft: Raft, message: Message): boolean {
   if (message.context === Campaign.Transfer) return false;
+  if (raft.isStoringVote && message.type === MessageType.PreVote) return true;
   return raft.options.checkQuorum && raft.lead !== 0 && raft.electionElapsed < raft.options.electionTicks;
 }
 
@@ -73,30 +79,45 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
   const answer = new Message(responseType(type), from, raft.id, granted ? term : raft.term);
   if (!granted) addCommitHint(raft, message, answer);
   answer.reject = !granted;
-  raft.sendAfterAppend(answer);
+  // A granted pre-vote promises nothing, so it depends on no write.
+  if (granted && type === MessageType.PreVote && raft.options.patientElections) raft.send(answer);
+  else raft.sendAfterAppend(answer);
   if (!granted) return;
   if (type === MessageType.Vote) {
     raft.electionElapsed = 0;
-    raft.vote = from;
-  } else if (raft.failover.running) {
-    yieldFailover(raft, from);
+    castVote(raft, from);
+  } else if (raft.failover.running || raft.options.patientElections) {
+    yieldTo(raft, from);
   }
 }
 
 /** Vote and pre-vote responses of the present campaign; others are outdated. */
-export function handleVoteResponse(raft: Raft, message: Message): void {
-  const preVote = raft.state === StateType.PreCandidate;
-  if (message.type !== (preVote ? MessageType.PreVoteResp : MessageType.VoteResp)) return;
-  raft.tracker.recordVote(message.from, !message.reject);
-  const outcome = raft.tracker.voteOutcome();
-  if (outcome === 'lost') {
-    becomeFollower(raft, raft.term, 0);
-  } else if (outcome === 'won' && preVote) {
-    runCampaign(raft, Campaign.Election);
-  } else if (outcome === 'won') {
-    becomeLeader(raft);
-    broadcastAppend(raft);
+export function handleVoteResponse(raft: Raft, { from, reject, term, type }: Message): void {
+  if (type === MessageType.VoteResp) {
+    if (raft.state === StateType.Candidate) countVote(raft, from, !reject);
+  } else if (raft.options.patientElections && !reject) {
+    if (term === raft.term + 1) countPreVote(raft, from, true);
+  } else if (raft.state === StateType.PreCandidate) {
+    countPreVote(raft, from, !reject);
   }
+}
+
+function countPreVote(raft: Raft, from: number, granted: boolean): void {
+  if (recordAnswer(raft, raft.preVotes, from, granted) === 'won') runCampaign(raft, Campaign.Election);
+}
+
+function countVote(raft: Raft, from: number, granted: boolean): void {
+  if (recordAnswer(raft, raft.votes, from, granted) !== 'won') return;
+  becomeLeader(raft);
+  broadcastAppend(raft);
+}
+
+/** Records a member's first answer, and ends a campaign that is lost. */
+function recordAnswer(raft: Raft, votes: Map<number, boolean>, from: number, granted: boolean): VoteOutcome {
+  if (!votes.has(from)) votes.set(from, granted);
+  const outcome = raft.tracker.voteOutcome(votes);
+  if (outcome === 'lost') becomeFollower(raft, raft.term, 0);
+  return outcome;
 }
 
 function runCampaign(raft: Raft, campaign: Campaign): void {
@@ -107,10 +128,11 @@ function runCampaign(raft: Raft, campaign: Campaign): void {
   const term = preVote ? raft.term + 1 : raft.term;
   const lastIndex = raft.log.lastIndex();
   const lastTerm = raft.log.lastTerm();
+  const countsAtOnce = preVote && raft.options.patientElections;
   for (const { id } of raft.tracker.voters) {
     if (id === raft.id) {
       // Its own vote counts once it is durable.
-      raft.sendAfterAppend(new Message(responseType(type), id, id, term));
+      if (!countsAtOnce) raft.sendAfterAppend(new Message(responseType(type), id, id, term));
       continue;
     }
     const request = new Message(type, id, raft.id, term);
@@ -119,6 +141,7 @@ function runCampaign(raft: Raft, campaign: Campaign): void {
     request.context = campaign === Campaign.Transfer ? Campaign.Transfer : 0;
     raft.send(request);
   }
+  if (countsAtOnce) countPreVote(raft, raft.id, true);
 }
 
 function mayVoteFor(raft: Raft, { from, term, type }: Message): boolean {
@@ -129,8 +152,8 @@ function mayVoteFor(raft: Raft, { from, term, type }: Message): boolean {
   );
 }
 
-/** Two candidates that found the leader dead at once would split the vote: the one with the lower id goes first. */
-function yieldFailover(raft: Raft, to: number): void {
+/** Two members whose pre-votes cross would split the vote: the one with the lower id goes first. */
+function yieldTo(raft: Raft, to: number): void {
   raft.failover.yieldTurn(raft.options.heartbeatTicks);
   if (raft.state === StateType.PreCandidate && to < raft.id) becomeFollower(raft, raft.term, 0);
 }

@@ -103,14 +103,20 @@ export interface RaftOptions {
   /** Pre-vote at once if the leader is reported dead. Needs `preVote` and `checkQuorum`. Default false. */
   readonly crashFailover?: boolean;
   /**
+   * An election waits for votes that are being stored, however slow the disks are, and pre-votes wait for no disk. Needs
+   * `preVote`. Default false.
+   */
+  readonly patientElections?: boolean;
+  /**
    * A leader whose disk stalls for an election timeout transfers leadership to a voter whose disk does not. Default
    * false.
    */
   readonly stalledLeaderHandover?: boolean;
 }
 
-/** The options with defaults filled in. `readTerms` and `quietCommits` stay optional, and are off if absent. */
-export type ResolvedRaftOptions = Required<Omit<RaftOptions, 'readTerms' | 'quietCommits'>> & RaftOptions;
+/** The options with defaults filled in. The three that stay optional are off if absent. */
+export type ResolvedRaftOptions = Required<Omit<RaftOptions, 'readTerms' | 'quietCommits' | 'patientElections'>> &
+  RaftOptions;
 
 /** Fills in defaults and checks ranges and relations. Throws `RaftError` (`invalid-option`) that names the field. */
 export function resolveOptions(options: RaftOptions): Required<RaftOptions> {
@@ -142,6 +148,7 @@ export function resolveOptions(options: RaftOptions): Required<RaftOptions> {
     recovering: options.recovering ?? null,
     stateLost: options.stateLost ?? false,
     crashFailover: options.crashFailover ?? false,
+    patientElections: options.patientElections ?? false,
     stalledLeaderHandover: options.stalledLeaderHandover ?? false,
   };
   checkRanges(resolved);
@@ -192,6 +199,7 @@ function checkRelations(options: ResolvedRaftOptions): void {
       refuse(`recovering is up to index ${highWaterIndex} in term ${highWaterTerm}; both must be integers from 0`);
     }
   }
+  if (options.patientElections && !options.preVote) refuse('patientElections is on; it needs preVote');
   if (options.crashFailover && !(options.preVote && options.checkQuorum)) {
     refuse('crashFailover is on; it needs preVote and checkQuorum');
   }

@@ -1,6 +1,6 @@
 /**
- * The configuration in force, the progress of each of its members, and the votes of the present election. It answers
- * the questions that need both: what is committed, who won, whether a quorum is active, which read round is confirmed.
+ * The configuration in force, and the progress of each of its members. It answers the questions that need
+ * both: what is committed, who won, whether a quorum is active, which read round is confirmed.
  *
  * Every member of the configuration has a progress, on followers too; there it is not kept up to date.
  */
@@ -20,7 +20,6 @@ export class ProgressTracker {
   private incoming: readonly Progress[] = [];
   private outgoing: readonly Progress[] = [];
   private readonly byId = new Map<number, Progress>();
-  private readonly votes = new Map<number, boolean>();
   private readonly scratch: number[] = [];
   private lastSession = 0;
 
@@ -102,24 +101,15 @@ export class ProgressTracker {
     return jointVote(activeVote(this.incoming), activeVote(this.outgoing)) === 'won';
   }
 
-  resetVotes(): void {
-    this.votes.clear();
+  voteOutcome(votes: ReadonlyMap<number, boolean>): VoteOutcome {
+    return jointVote(this.voteIn(this.incoming, votes), this.voteIn(this.outgoing, votes));
   }
 
-  /** Only the first vote of a member counts. */
-  recordVote(id: number, granted: boolean): void {
-    if (!this.votes.has(id)) this.votes.set(id, granted);
-  }
-
-  voteOutcome(): VoteOutcome {
-    return jointVote(this.voteIn(this.incoming), this.voteIn(this.outgoing));
-  }
-
-  private voteIn(voters: readonly Progress[]): VoteOutcome {
+  private voteIn(voters: readonly Progress[], votes: ReadonlyMap<number, boolean>): VoteOutcome {
     let granted = 0;
     let rejected = 0;
     for (const { id } of voters) {
-      const vote = this.votes.get(id);
+      const vote = votes.get(id);
       if (vote === true) granted++;
       else if (vote === false) rejected++;
     }

@@ -38,6 +38,11 @@ export class Raft {
   heartbeatElapsed = 0;
   /** electionTicks <= randomizedElectionTicks < 2 * electionTicks, drawn again at every change of role. */
   randomizedElectionTicks = 0;
+  /** The answers to this member's campaign in `term`, and to its pre-vote for the next term: granted or not, by voter. */
+  readonly votes = new Map<number, boolean>();
+  readonly preVotes = new Map<number, boolean>();
+  /** With `patientElections`: `vote` is not durable yet, and no leader of `term` has been heard. */
+  isStoringVote = false;
   /** A campaign that waits until the host has loaded the entries that it must check; null for none. */
   campaignAwaitingEntries: Campaign | null = null;
 

@@ -3,6 +3,7 @@
  * resets the vote.
  */
 import { EntryType } from './entry.js';
+import { LOCAL_APPEND_THREAD, Message, MessageType } from './message.js';
 import { appendOwn } from './own-append.js';
 import type { Raft } from './raft.js';
 import { fail } from './raft-error.js';
@@ -20,16 +21,27 @@ export function becomeFollower(raft: Raft, term: number, lead: number): void {
 /** Changes only the role, not the term or the vote. */
 export function becomePreCandidate(raft: Raft): void {
   if (raft.state === StateType.Leader) fail(`leader ${raft.id} of term ${raft.term} cannot pre-vote`);
-  raft.tracker.resetVotes();
+  raft.preVotes.clear();
   raft.lead = 0;
+  // A candidate can still win its term while it asks about the next one.
+  if (raft.options.patientElections && raft.state === StateType.Candidate) return;
   raft.state = StateType.PreCandidate;
 }
 
 export function becomeCandidate(raft: Raft): void {
   if (raft.state === StateType.Leader) fail(`leader ${raft.id} of term ${raft.term} cannot campaign`);
   reset(raft, raft.term + 1);
-  raft.vote = raft.id;
+  castVote(raft, raft.id);
   raft.state = StateType.Candidate;
+}
+
+export function castVote(raft: Raft, candidate: number): void {
+  raft.vote = candidate;
+  if (!raft.options.patientElections || raft.lead !== 0) return;
+  raft.isStoringVote = true;
+  const stored = new Message(MessageType.StorageAppendResp, raft.id, LOCAL_APPEND_THREAD, raft.term);
+  stored.vote = candidate;
+  raft.sendAfterAppend(stored);
 }
 
 export function becomeLeader(raft: Raft): void {
@@ -56,6 +68,7 @@ function reset(raft: Raft, term: number): void {
     if (term < raft.term) fail(`term goes back from ${raft.term} to ${term}`);
     raft.term = term;
     raft.vote = 0;
+    raft.isStoringVote = false;
     raft.failover.end();
   }
   raft.lead = 0;
@@ -64,7 +77,8 @@ function reset(raft: Raft, term: number): void {
   raft.drawElectionTimeout();
   raft.leadTransferee = 0;
   raft.leaseVoid = false;
-  raft.tracker.resetVotes();
+  raft.votes.clear();
+  raft.preVotes.clear();
   raft.pendingConfIndex = 0;
   raft.uncommittedBytes = 0;
   raft.campaignAwaitingEntries = null;

@@ -148,6 +148,7 @@ function stepDeferredSnapshot(raft: Raft): void {
 function hearFromLeader(raft: Raft, message: Message): void {
   raft.electionElapsed = 0;
   raft.lead = message.from;
+  raft.isStoringVote = false;
   raft.leadChecksProposalTerms = checksProposalTerms(message);
   raft.campaignAwaitingEntries = null;
   raft.failover.end();

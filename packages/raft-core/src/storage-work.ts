@@ -68,6 +68,7 @@ export function applyDone(raft: Raft, entries: readonly Entry[]): Message {
 }
 
 export function handleAppendDone(raft: Raft, message: Message): void {
+  if (message.vote !== 0) raft.isStoringVote = false;
   if (message.index !== 0) raft.log.unstable.stableTo(message.index, message.logTerm);
   handleSnapshotDone(raft, message);
 }

@@ -20,6 +20,7 @@ export function tick(raft: Raft): void {
 }
 
 function tickElection(raft: Raft): void {
+  if (raft.isStoringVote) return;
   const { electionTicks, heartbeatTicks } = raft.options;
   raft.electionElapsed++;
   if (raft.promotable() && raft.electionElapsed >= raft.randomizedElectionTicks) {

@@ -19,6 +19,7 @@ const everything: Variant = {
   stepDownOnRemoval: true,
   readTerms: true,
   quietCommits: true,
+  patientElections: true,
 };
 
 // Without check-quorum, members that were removed and do not know it campaign for ever.

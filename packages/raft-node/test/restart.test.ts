@@ -20,6 +20,16 @@ describe('a leader that dies', () => {
     expect(cluster.time.now - died).toBeLessThan(1_000);
   });
 
+  test.each([1_200, 5_000, 30_000])('is replaced in one term if a write takes %i ms', (diskMs) => {
+    const cluster = new VirtualCluster({ diskMs });
+    cluster.bootstrap([1, 2, 3]);
+    cluster.time.run(5_000 + 5 * diskMs);
+    const { id, core } = cluster.elect();
+    cluster.crash(id);
+    cluster.time.run(500 + diskMs);
+    expect(cluster.leader?.core.term).toBe(core.term + 1);
+  });
+
   test('is replaced after the election timeout if crash failover is off', () => {
     const { cluster, leader, followers } = three({ node: { crashFailover: false } });
     cluster.time.run(300);

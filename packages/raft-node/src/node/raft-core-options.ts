@@ -28,6 +28,7 @@ export function coreOptions(options: ResolvedOptions, start: StartState): RaftOp
     proposalTerms: true,
     readTerms: true,
     quietCommits: true,
+    patientElections: true,
     crashFailover: options.crashFailover,
     stalledLeaderHandover: options.stalledLeaderHandover,
   };

@@ -10,8 +10,8 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${CORE}/election.ts`,
-        find: '  answer.reject = !granted;\n  raft.sendAfterAppend(answer);',
-        replace: '  answer.reject = !granted;\n  raft.send(answer);',
+        find: 'else raft.sendAfterAppend(answer);',
+        replace: 'else raft.send(answer);',
       },
     ],
   },
@@ -54,8 +54,8 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${CORE}/progress-tracker.ts`,
-        find: 'return jointVote(this.voteIn(this.incoming), this.voteIn(this.outgoing));',
-        replace: 'return jointVote(this.voteIn(this.members), this.voteIn(this.outgoing));',
+        find: 'this.voteIn(this.incoming, votes)',
+        replace: 'this.voteIn(this.members, votes)',
       },
       {
         file: `${CORE}/election.ts`,
