@@ -98,6 +98,8 @@ export async function startMember<State extends MemberState & StateMachine<Resul
     {
       ...host.nodeOptions,
       id,
+      // `SlowLeader` decides that, on several seconds of evidence.
+      stalledLeaderHandover: false,
       ...(plan.bootstrap.length > 0 && { bootstrap: { members: bootstrapMembers(plan) } }),
       validateConfChange: (change) => refuseChange(change, state),
     },

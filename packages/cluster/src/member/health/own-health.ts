@@ -43,7 +43,8 @@ export class OwnHealth {
     const folders = dataDirectoryOf(dataDir);
     const log: Writer = {
       isWriting: () => storage.log.appendAgeMs() > 0,
-      progress: storage.logProgress,
+      // A new term or vote takes a second sync, which ends with its batch.
+      progress: () => storage.logProgress() + storage.log.statistics().batches,
       probe: new DiskProbe(storage.disk, folders.wal),
     };
     const state: Writer = {
@@ -73,7 +74,20 @@ export class OwnHealth {
       this.#watch.finding ?? (this.#storage.isFull?.() ? { fault: 'disk-full', folder: config.dataDir } : null);
     if (finding?.fault !== this.#finding?.fault) this.#changed(finding);
     node.reportFault(faultNumber(finding?.fault ?? (this.#isVoteLost ? 'vote-lost' : null)));
-    if (finding !== null && node.isLeader) this.#handOver();
+    if (finding === null || !node.isLeader) return;
+    if (finding.fault !== 'disk-stalled' || this.#isWorseThanQuorum()) this.#handOver();
+  }
+
+  /**
+   * If the quorum's disks are as slow as this one, a handover only adds a long election. So a stall must have left this
+   * leader far behind its followers, or have lasted for a second limit.
+   */
+  #isWorseThanQuorum(): boolean {
+    const { node, config } = this.#member;
+    const limitMs = stallLimitMs(config.electionTimeoutMs);
+    const { peers, uncommittedMs = 0 } = node.status();
+    const behindMs = peers.find(({ id }) => id === node.id)?.behindMs ?? 0;
+    return behindMs > Math.max(limitMs / 2, 2 * uncommittedMs) || performance.now() - this.#foundAtMs > limitMs;
   }
 
   #changed(finding: DiskFinding | null): void {
