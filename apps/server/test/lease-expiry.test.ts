@@ -98,6 +98,29 @@ it('leases that are renewed cost no entry, also at a single change of the leader
   expect([leases(cluster).length, cluster.log.length]).toEqual([50, 50]);
 });
 
+it('after a single change of leader, the renewal of a short lease waits for no entry', async () => {
+  const cluster = await withLeases(5);
+  for (let round = 0; round < 4; round++) {
+    await pass(1500);
+    cluster.renew([LEASE]);
+  }
+  cluster.elect(1);
+  await pass(500);
+  expect(cluster.renew([LEASE])).toEqual([5]);
+});
+
+it.each([2, 3, 4, 10])('a lease of %i s ends in time if each leader fails at the worst moment', async (ttl) => {
+  const cluster = await withLeases(ttl);
+  await pass(1000);
+  cluster.renew([LEASE]);
+  await pass(1000 * ttl - 100);
+  cluster.elect(1);
+  await pass(400 * ttl - 100);
+  cluster.elect(2);
+  await pass(1600 * ttl);
+  expect(leases(cluster)).toEqual([]);
+});
+
 it('renewals that clear checkpoints share their entries', async () => {
   const cluster = await withLeases(30, 2000);
   cluster.elect(1);

@@ -13,8 +13,8 @@ const LEASES_PER_SECOND = 25_000;
 const GROWTH = 0.5;
 /** A part of the time-to-live: clients renew after a third of it. */
 const RENEWAL_DUE = 0.4;
-/** A lease of fewer extensions than this has no time to spare for the wait. */
-const LEAST_EXTENSIONS_TO_WAIT = 20;
+/** A lease of fewer extensions than this could outlast three times its time-to-live if its checkpoint waited. */
+const LEAST_EXTENSIONS_TO_WAIT = 4;
 
 export interface Takeover {
   readonly atMs: number;
