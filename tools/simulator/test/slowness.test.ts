@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { campaignRuns } from './campaign-runs.js';
+import { SLOWDOWN_KINDS, slownessPlanOf } from '../src/slowness/plan.js';
+import { runSlowness } from '../src/slowness/run.js';
 
-test('slow disks and links cost neither leases nor reads', { timeout: 600_000 }, async () => {
-  const limits = { maxSeeds: 4, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 1 };
-  const { violations, tally } = await campaignRuns('slowness', limits);
-  expect(violations).toEqual([]);
-  expect([...tally.faults.keys()]).toEqual(expect.arrayContaining(['leader-disk', 'all-links']));
+test.for(SLOWDOWN_KINDS)('%s breaks no invariant', { tags: ['slow'], timeout: 120_000 }, async (kind) => {
+  const seed = SLOWDOWN_KINDS.indexOf(kind) + 1;
+  const { violation } = await runSlowness({ setup: slownessPlanOf(seed).setup, faults: [{ at: 0, seed, kind }] });
+  expect(violation).toBeNull();
 });

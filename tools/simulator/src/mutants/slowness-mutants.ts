@@ -27,6 +27,24 @@ const SLOWNESS: readonly Omit<Mutant, 'runs'>[] = [
       },
     ],
   },
+  {
+    name: 'election-discards-votes',
+    mistake: 'a candidate begins a new term while its votes are being stored',
+    edits: [
+      {
+        file: 'packages/raft-node/src/node/raft-core-options.ts',
+        find: 'patientElections: true',
+        replace: 'patientElections: false',
+      },
+    ],
+  },
+  {
+    name: 'stalled-leader-ignores-quorum',
+    mistake: 'a leader whose disk stalls hands over, although the disks of the quorum are as slow',
+    edits: [
+      { file: 'packages/cluster/src/member/health/own-health.ts', find: 'this.#isWorseThanQuorum()', replace: 'true' },
+    ],
+  },
 ];
 
 export const SLOWNESS_MUTANTS: readonly Mutant[] = SLOWNESS.map((mutant) => ({ ...mutant, runs: 'slowness' }));

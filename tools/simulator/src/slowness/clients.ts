@@ -16,9 +16,9 @@ const FEW_LEASES = 5;
 export class Clients {
   readonly client: DirectClient;
   readonly writes: Writes;
-  /** A machine whose reads may fail. */
-  disabled: Machine | null = null;
   reads = 0;
+  /** The machines whose reads may fail. */
+  private excused: readonly Machine[] = [];
   private readonly holders: LeaseHolder[] = [];
   private readonly random: Random;
 
@@ -52,6 +52,12 @@ export class Clients {
     for (const [at, holder] of this.holders.entries()) holder.machine = voters[at] as Machine;
   }
 
+  /** Says what may be late from now on. Wrong answers and expired leases are never excused. */
+  excuse(readsAt: readonly Machine[], renewals: boolean): void {
+    this.excused = readsAt;
+    for (const holder of this.holders) holder.isPatient = renewals;
+  }
+
   private repeat(everyMs: number, send: (machine: Machine) => Promise<unknown>): void {
     void send(this.random.pick(this.voters));
     this.fleet.clock.after(this.random.between(0.5, 1.5) * everyMs, () => this.repeat(everyMs, send));
@@ -60,9 +66,9 @@ export class Clients {
   private async read(machine: Machine): Promise<void> {
     const { clock } = this.fleet;
     const sentAtMs = clock.now;
-    const wasDisabled = machine === this.disabled;
+    const wasExcused = this.excused.includes(machine);
     if (await this.writes.verifyAt(machine)) this.reads++;
-    else if (!wasDisabled && machine !== this.disabled) {
+    else if (!wasExcused && !this.excused.includes(machine)) {
       const text = `a linearizable read at ${machine.name} fails after ${Math.round(clock.now - sentAtMs)} ms`;
       this.fleet.violated(new Violation('reads-succeed', text));
     }

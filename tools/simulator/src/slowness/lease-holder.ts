@@ -15,12 +15,14 @@ const RETRY_MS = 500;
 
 export class LeaseHolder {
   renewals = 0;
+  /** It waits for confirmations however long they take. */
+  isPatient = false;
   private readonly confirmedAtMs = new Map<bigint, number>();
   private readonly streams = new WeakMap<Peer, Stream>();
 
   constructor(
     private readonly fleet: Fleet,
-    /** Where it renews, for as long as that machine is a member. */
+    /** Where it renews, for as long as that machine is a voter. */
     public machine: Machine,
   ) {}
 
@@ -37,9 +39,10 @@ export class LeaseHolder {
   private tick(): void {
     const { clock, leader } = this.fleet;
     const lost = this.unconfirmedFor(TTL_MS).length;
-    if (lost > 0)
+    if (lost > 0 && !this.isPatient)
       this.fail(`has confirmed no renewal of ${lost} of ${this.confirmedAtMs.size} leases for ${TTL_MS} ms`);
-    if (!this.machine.serves && leader !== null) this.machine = leader;
+    if (leader !== null && !(this.machine.serves && this.fleet.voters.includes(this.machine.name)))
+      this.machine = leader;
     const due = this.unconfirmedFor(TTL_MS / 3);
     // The next tick retries whatever fails.
     if (due.length > 0) this.machine.call(async (peer) => this.renew(peer, due)).catch(() => {});

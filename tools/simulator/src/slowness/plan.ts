@@ -10,6 +10,11 @@ export const SLOWDOWN_KINDS = [
   'short-stall',
   'distant-voter',
   'all-links',
+  'distant-crash',
+  'crawling-follower',
+  'crawling-quorum',
+  'crawling-cluster',
+  'crawling-crash',
 ] as const;
 export type SlowdownKind = (typeof SLOWDOWN_KINDS)[number];
 

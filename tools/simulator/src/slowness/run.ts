@@ -1,5 +1,5 @@
 /**
- * A run of whole servers in which nothing crashes, but disks and links are slow for several lease TTLs. Clients write,
+ * A run of whole servers in which disks and links are slow for several lease TTLs, and some leaders crash. Clients write,
  * read and renew leases throughout. A standby is ready, so that a wrong verdict would replace a voter.
  */
 import { expectTolerance } from '../guarantees/tolerance.js';
@@ -10,8 +10,8 @@ import type { RunResult } from '../run.js';
 import { type Violation, violationOf } from '../violation.js';
 import { Clients } from './clients.js';
 import type { Round, SlownessPlan, SlownessSetup } from './plan.js';
-import { checkReactions } from './reactions.js';
-import { restoreSpeed, SLOWDOWN_MS, SLOWDOWNS } from './slowdowns.js';
+import { checkHasLeader, checkReactions } from './reactions.js';
+import { machinesIn, restoreSpeed, SLOWDOWN_MS, SLOWDOWNS } from './slowdowns.js';
 
 type Trace = ((line: string) => void) | null;
 
@@ -52,6 +52,7 @@ class SlownessRun {
     this.traceMembers();
     for (const machine of fleet.machines) machine.start();
     await fleet.until('one stands by', START_WITHIN_MS, () => fleet.leader !== null && fleet.standbys.length === 1);
+    checkHasLeader(fleet);
     await clients.start();
     await fleet.run(CALM_MS);
     for (const round of rounds) await this.playRound(round);
@@ -82,11 +83,11 @@ class SlownessRun {
     const voters = fleet.voters.map((name) => fleet.machine(name));
     const followers = random.shuffled(voters.filter((voter) => voter !== leader));
     clients.connect([...followers, leader]);
-    clients.disabled = slowdown.disablesLeader ? leader : null;
 
-    const stopChecking = checkReactions(fleet, slowdown);
     const ended = new AbortController();
-    const targets = { fleet, random, leader, follower: followers[0] as Machine, signal: ended.signal };
+    const targets = { fleet, random, leader, follower: followers[0] as Machine, followers, signal: ended.signal };
+    clients.excuse(machinesIn(slowdown.delaysReads, targets), slowdown.delaysRenewals === true);
+    const stopChecking = checkReactions(targets, slowdown);
     this.phase = `${kind} (${slowdown.begin(targets)})`;
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
     this.tell(this.phase);
