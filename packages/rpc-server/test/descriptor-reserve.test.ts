@@ -4,6 +4,8 @@ import { PassThrough } from 'node:stream';
 import pino from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { DescriptorReserve, reservesWithin } from '../src/http/descriptor-reserve.js';
+import { connectVerified } from '../src/index.js';
+import { servingPort } from './ways.js';
 
 const said: { level: number; msg: string; refused?: number }[] = [];
 const logger = pino({}, { write: (line: string) => void said.push(JSON.parse(line)) });
@@ -56,6 +58,19 @@ describe('a reserve of file descriptors', () => {
     for (const socket of [new Socket(), new Socket()]) server.emit('connection', socket);
     expect(said).toMatchObject([{ level: 40, field: '_handle.fd' }]);
     expect(accept).toHaveBeenCalledTimes(4);
+  });
+
+  it('also guards the connections on which clients are forwarded', async () => {
+    const target = new URL((await servingPort({})).url);
+    const connects = (limit: number): Promise<boolean> =>
+      new Promise((resolve) => {
+        const options = { reserve: new DescriptorReserve(logger, 'clients', 0, limit), verify: async () => true };
+        connectVerified(target, undefined, options, (error, socket) => {
+          socket.destroy();
+          resolve(error === null);
+        });
+      });
+    expect([await connects(100_000), await connects(1), said.length]).toEqual([true, false, 1]);
   });
 
   it('closes the connections that it does not admit, and leaves the others to the server', async () => {

@@ -104,7 +104,7 @@ describe.each<[string, Loss]>([
   ['sends UNAVAILABLE', endWith({ 'grpc-status': '14' })],
   ['sends no trailers', endWith({})],
   ['sends trailers without a status', endWith({ a: 'b' })],
-])('if the member or its proxy %s', (_, lose) => {
+])('if the member or its proxy %s', { tags: ['slow'] }, (_, lose) => {
   it.each([
     [0, 'status 14'],
     [3, 'a lost connection'],

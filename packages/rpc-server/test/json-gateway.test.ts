@@ -1,11 +1,8 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
 import { KeyValue, WatchResponse } from '@understudy/protocol';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RpcTarget, StreamHandler } from '../src/calls/service-table.js';
 import { StreamedList } from '../src/calls/streamed-list.js';
-import { pathOf } from '../src/http/http-request.js';
-import { JsonGateway } from '../src/http/json-gateway.js';
+import { openWay, WAYS } from './ways.js';
 
 /** Fails behind its first key. */
 class FailingList extends StreamedList<KeyValue> {
@@ -40,23 +37,15 @@ const target: RpcTarget = {
     onClose: () => undefined,
   }),
 };
-const gateway = new JsonGateway(target, 1000);
-const server = createServer((request, response) => void gateway.handle(pathOf(request), request, response));
 
-beforeAll(async () => {
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-});
-afterAll(() => void server.close());
-
-describe('a JSON stream', () => {
+describe.each(WAYS)('a JSON stream at a %s port', (way) => {
   it('accepts objects over several lines and several on one, and ends with an error when the server stops', async () => {
-    const { port } = server.address() as { port: number };
+    const { url, member } = await openWay(way, target);
     const create = { create_request: { key: 'YQ==' } };
     const body = JSON.stringify(create, null, 2) + JSON.stringify(create);
-    const answer = await fetch(`http://127.0.0.1:${port}/v3/watch`, { method: 'POST', body });
-    expect(asked).toHaveLength(2);
-    gateway.close();
+    const answer = await fetch(`${url}/v3/watch`, { method: 'POST', body });
+    expect(asked.splice(0)).toHaveLength(2);
+    await member.close();
     const lines = (await answer.text()).trim().split('\n');
     const last = JSON.parse(lines.pop() as string);
     expect(last).toMatchObject({ error: { grpc_code: 14, message: 'etcdserver: server stopped' } });
@@ -64,8 +53,13 @@ describe('a JSON stream', () => {
   });
 });
 
-it('a JSON answer that fails in the middle ends at once, and not as if it were whole', async () => {
-  const { port } = server.address() as { port: number };
-  const asking = fetch(`http://127.0.0.1:${port}/v3/kv/range`, { method: 'POST', body: '{"key":"YQ=="}' });
-  await expect(asking.then((answer) => answer.text())).rejects.toThrow();
-});
+it.each(WAYS)(
+  'a JSON answer that fails in the middle ends at once at a %s port, and not as if it were whole',
+  async (way) => {
+    const { url } = await openWay(way, target);
+    const asking = fetch(`${url}/v3/kv/range`, { method: 'POST', body: '{"key":"YQ=="}' });
+    // A forwarding port that has got nothing of the answer yet reports the loss itself.
+    const read = (answer: Response) => (answer.status === 503 ? Promise.reject(new Error('lost')) : answer.text());
+    await expect(asking.then(read)).rejects.toThrow();
+  },
+);

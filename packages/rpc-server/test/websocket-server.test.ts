@@ -7,6 +7,7 @@ import { WebSocket } from 'ws';
 import type { StreamHandler, StreamSink } from '../src/calls/service-table.js';
 import { HostGuard } from '../src/http/host-guard.js';
 import { WebSocketRpcServer, type WebSocketRpcServerDeps } from '../src/http/websocket-server.js';
+import { forwardingPort, WAYS, type Way } from './ways.js';
 
 const said: { msg: string; reason?: string; client?: string }[] = [];
 const logger = pino({}, { write: (line: string) => void said.push(JSON.parse(line)) });
@@ -17,7 +18,7 @@ let client: WebSocket;
 /** The handler of each stream. */
 let openHandler: (sink: StreamSink) => Partial<StreamHandler>;
 
-beforeEach(async () => {
+async function connect(way: Way): Promise<void> {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   said.length = 0;
   const deps = {
@@ -26,14 +27,16 @@ beforeEach(async () => {
     member: { id: 1, clusterId: 2, logger },
   } as unknown as WebSocketRpcServerDeps;
   sockets = new WebSocketRpcServer(deps, { maxRequestBytes: 1000 });
-  server = createServer().listen(0, '127.0.0.1');
+  server = createServer((_, response) => response.setHeader('content-length', 0).end()).listen(0, '127.0.0.1');
   server.on('upgrade', (request, socket, head) => sockets.upgrade(request, socket, head));
   await once(server, 'listening');
   const { port } = server.address() as { port: number };
-  client = new WebSocket(`ws://127.0.0.1:${port}`, SUBPROTOCOL, { autoPong: false });
+  const url = `http://127.0.0.1:${port}`;
+  client = new WebSocket(way === 'serving' ? url : (await forwardingPort([url])).url, SUBPROTOCOL, { autoPong: false });
   client.on('error', () => undefined);
   await once(client, 'open');
-});
+}
+
 afterEach(() => {
   client.terminate();
   sockets.close();
@@ -56,7 +59,9 @@ function openWatch(
   return session.openStream(WatchService.methods.watch, { ...messages, manualCredit });
 }
 
-describe('the handler of a native stream', () => {
+describe.each(WAYS)('at a %s port, the handler of a native stream', (way) => {
+  beforeEach(() => connect(way));
+
   const ends: [string, (sink: StreamSink) => void][] = [
     ['it ends the stream', (sink) => sink.end()],
     ['it fails', (sink) => sink.end(new Error('for a reason'))],
@@ -115,7 +120,9 @@ describe('the handler of a native stream', () => {
   });
 });
 
-describe('a WebSocket client', () => {
+describe.each(WAYS)('at a %s port, a WebSocket client', (way) => {
+  beforeEach(() => connect(way));
+
   it('that does not answer pings is disconnected after half a minute: on a slow line, answers wait behind data', async () => {
     for (let count = 0; count < 3; count += 1) {
       const pinged = once(client, 'ping');

@@ -11,7 +11,6 @@ import { DepartureService } from '@understudy/protocol';
 import {
   type ClientBackend,
   closeWith,
-  type GrpcServerOptions,
   rawHttpResponse,
   rpcBackend,
   ServiceTableBuilder,
@@ -27,12 +26,14 @@ import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { LearnerForwarding } from '../forwarding/learner-forwarding.js';
 import { encodeIdentity } from '../forwarding/member-identity.js';
+import { portOptions } from '../forwarding/port-options.js';
 import type { IntegrityContext } from '../integrity/install.js';
 import type { RepairHost } from '../integrity/repair-deps.js';
 import type { LeaveCall } from '../ladder/api/departure-service.js';
 import { startLadder } from '../ladder/install.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { type AttachmentFindings, type Findings, idleRepair } from '../member/findings.js';
+import { DETECTORS } from '../member/health/detectors.js';
 import { DiskHeadroom } from '../member/health/disk-headroom.js';
 import { Member } from '../member/member.js';
 import { type OpenMember, peerBackend } from '../member/open/open-member.js';
@@ -135,9 +136,10 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
   const target = new MeasuredCalls(deps.traces?.around(dispatcher) ?? dispatcher, member);
   const guard = hostGuard(config, clientPort.machineUrls);
   const identity = (): string => encodeIdentity(opened);
+  const refusesWrites = (): boolean => DETECTORS.learner(member) !== null;
   const backend = rpcBackend(
-    { target, guard, probes, member, identity, logger, routes: clientPort.routes },
-    grpcOptions(config),
+    { target, guard, probes, member, identity, refusesWrites, logger, routes: clientPort.routes },
+    portOptions(config),
   );
   return {
     ...own,
@@ -198,14 +200,4 @@ function installFeatures(deps: ServicesDeps & IntegrityContext, member: Member, 
   };
   for (const install of Object.values(FEATURES)) install(context);
   return context;
-}
-
-function grpcOptions(config: Config): GrpcServerOptions {
-  return {
-    maxRequestBytes: config.maxRequestBytes,
-    maxConcurrentStreams: config.maxConcurrentStreams,
-    keepAliveMinTimeMs: config.grpcKeepAliveMinTimeMs,
-    keepAliveIntervalMs: config.grpcKeepAliveIntervalMs,
-    keepAliveTimeoutMs: config.grpcKeepAliveTimeoutMs,
-  };
 }

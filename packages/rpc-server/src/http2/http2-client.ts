@@ -64,8 +64,7 @@ export class Http2Client extends Http2Endpoint<ClientStream> {
     this.#authority = target.host;
     this.#onDefect = onDefect;
     this.#streamWindowBytes = limits.streamWindowBytes;
-    // Before the output's listener, which may fill the socket again with a long body.
-    socket.prependListener('drain', () => this.#advance());
+    socket.on('drain', () => this.#advance());
     this.output.preface();
     this.sendSettings([Setting.ENABLE_PUSH, 0]);
   }

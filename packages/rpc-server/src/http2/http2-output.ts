@@ -64,7 +64,8 @@ export class Http2Output {
     this.#floodLimit = floodLimit;
     this.#onEnded = onEnded;
     this.#onWritable = onWritable;
-    socket.on('drain', () => this.#drained());
+    // The peer's frames are read first. A long answer would otherwise fill the socket again, and keep them waiting.
+    socket.on('drain', () => setImmediate(() => this.#drained()));
   }
 
   /** True while the socket has too many unsent bytes. */
@@ -335,6 +336,7 @@ export class Http2Output {
       if (this.congested) return;
       if (stream.pendingBytes > 0 || stream.closed) continue;
       this.#draining.delete(stream);
+      // A partner resumes even then, so that its bytes no longer count as held.
       if (stream.localEnded && stream.partner === null) continue;
       stream.wantsDrain = false;
       this.#onWritable(stream);

@@ -27,7 +27,7 @@ export class ReadAhead {
   taken(bytes: number, roundTripMs: number, openBytes: number): void {
     this.#takenBytes += bytes;
     const elapsedMs = performance.now() - this.#sinceMs;
-    if (elapsedMs <= roundTripMs) return;
+    if (elapsedMs < roundTripMs || elapsedMs === 0) return;
     const earned = (GAIN * this.#takenBytes * roundTripMs) / elapsedMs;
     // Half is left for other readers.
     const available = (this.#budget.freeBytes + this.bytes) / 2;

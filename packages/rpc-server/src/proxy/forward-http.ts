@@ -82,10 +82,12 @@ function passOn(
     if (onward.destroyed) return;
     connected = true;
     end.answered();
-    request.pipe(onward);
+    request.pipe(onward).once('close', () => request.unpipe().resume());
   });
   onward.on('response', (answer) => {
     const headers = Object.fromEntries(Object.entries(answer.headers).filter(([name]) => !HOP_HEADERS.has(name)));
+    // The member has refused the request before its end, so no other can follow on this connection.
+    if (!request.complete && answer.headers.connection === 'close') headers['connection'] = 'close';
     response.writeHead(answer.statusCode ?? 502, headers);
     answer.pipe(response);
     answer.on('error', () => response.destroy());
@@ -95,9 +97,8 @@ function passOn(
       end.failed();
       return;
     }
-    request.resume();
-    if (response.headersSent) response.destroy();
-    else
+    // An answer that has begun reports its own error, and may be complete although the request is not.
+    if (!response.headersSent)
       answerUnavailable(request, response, `the member at ${target.host} does not answer: ${error.message}`, 'unknown');
   });
   return onward;

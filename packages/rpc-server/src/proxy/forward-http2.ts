@@ -109,7 +109,7 @@ class ForwardedClient implements Http2Host, StreamOwner {
     this.#onGone = onGone;
     this.#connection = new Http2Connection(socket, this, options);
     // These run after the connection has handled the same events.
-    socket.on('data', () => this.throttle()).on('drain', () => this.throttle());
+    socket.on('data', () => this.throttle()).on('drain', () => setImmediate(() => this.throttle()));
   }
 
   get mark(): string {
