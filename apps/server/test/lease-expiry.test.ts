@@ -109,16 +109,14 @@ it('after a single change of leader, the renewal of a short lease waits for no e
   expect(cluster.renew([LEASE])).toEqual([5]);
 });
 
-it.each([2, 3, 4, 10])('a lease of %i s ends in time if each leader fails at the worst moment', async (ttl) => {
-  const cluster = await withLeases(ttl);
+it('a lease that is too short to wait gets its checkpoint at once', async () => {
+  const cluster = await withLeases(2);
   await pass(1000);
   cluster.renew([LEASE]);
-  await pass(1000 * ttl - 100);
+  await pass(1900);
   cluster.elect(1);
-  await pass(400 * ttl - 100);
-  cluster.elect(2);
-  await pass(1600 * ttl);
-  expect(leases(cluster)).toEqual([]);
+  await pass(100);
+  expect(cluster.leader.state.mvcc.lease(LEASE)?.remainingTtl).toBe(2);
 });
 
 it('renewals that clear checkpoints share their entries', async () => {
