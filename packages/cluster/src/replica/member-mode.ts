@@ -78,7 +78,12 @@ export class ReplicaMember<State extends ReplicaState> implements MemberMode {
     this.#config = machine.config;
     this.#local = local;
     this.#registrar = new Registrar(local, () => policy.policy);
-    this.#automation = startAutomation({ member: local, policy, standbys: this.#registrar });
+    this.#automation = startAutomation({
+      member: local,
+      policy,
+      standbys: this.#registrar,
+      transport: member.transport,
+    });
     const commits = { isWriting: () => state.isCommitting, progress: () => state.durable.index };
     const health = new OwnHealth(local, { disk: machine.disk, log, logProgress, state: commits });
     const publisher = publishMember(local, member, rejections.report);
