@@ -145,6 +145,28 @@ describe('a learner that the automation made', { timeout: 90_000 }, () => {
   });
 });
 
+it("a standby's clients write on after an operator has demoted their member", {
+  timeout: 90_000,
+  tags: ['slow'],
+}, async () => {
+  const first = await machines.start('n1', `--policy=${QUICK_POLICY} activeSize=2`);
+  const second = await machines.start('n2', `--join=${first.clientUrl}`);
+  const standby = await machines.start('s', `--join=${first.clientUrl}`, '--role=standby-only');
+  await standby.server.joined;
+  const [native, grpc] = [clientOf(standby), grpcTo(standby)];
+  const voters = async () => (await native.cluster.memberList()).members.filter(({ isLearner }) => !isLearner);
+  await waitUntil('both vote', async () => (await voters()).length === 2);
+  expect(await grpcPut(grpc)).toBe('');
+  const operator = clientOf(second);
+  await operator.call(LadderService.methods.pause, {});
+  await waitUntil('it is demoted', () =>
+    operator.call(LadderService.methods.memberDemote, { id: first.server.memberId }),
+  );
+  await waitUntil('it refuses', async () => (await grpcPut(grpcTo(first))).includes('not supported for learner'));
+  await native.put('after', '');
+  await waitUntil('gRPC writes', async () => (await grpcPut(grpc)) === '');
+});
+
 it('a member that is being removed forwards the writes that the leader refuses', { timeout: 90_000 }, async () => {
   const leader = await machines.start('n1', `--policy=${QUICK_POLICY} activeSize=2`);
   const machine = await machines.start('s', `--join=${leader.clientUrl}`);

@@ -281,7 +281,8 @@ export class Http2Output {
     if (bytes.length >= TINY_BYTES || stream.pendingBytes === 0) this.#floodLimit.progressed();
     // Large answers are split into several writes.
     this.flushIfFull();
-    this.#flushSoon();
+    // Long forwarded data arrives in many reads of one round, which then share their writes.
+    this.#flushSoon(stream.partner !== null && bytes.length === MAX_FRAME_BYTES);
   }
 
   /** Writes a frame's header and reserves bytes for its body, which the caller must write next. */
@@ -292,10 +293,11 @@ export class Http2Output {
     this.#flushSoon();
   }
 
-  #flushSoon(): void {
+  #flushSoon(afterAllReads = false): void {
     if (this.#flushing) return;
     this.#flushing = true;
-    process.nextTick(this.#flushLater);
+    if (afterAllReads) setImmediate(this.#flushLater);
+    else process.nextTick(this.#flushLater);
   }
 
   readonly #flushLater = (): void => {
