@@ -15,7 +15,7 @@ import {
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MAX_READ_AHEAD_BYTES, ReadAhead } from '../src/http2/read-ahead.js';
 import type { RpcTarget } from '../src/index.js';
-import { FrameClient, initialWindow, widen } from './frame-client.js';
+import { emptyMessage, FrameClient, initialWindow, widen } from './frame-client.js';
 import { FrameType, frame, Http2Peer, REQUEST } from './http2-peer.js';
 import { type RawAnswer, unaryCall } from './raw-http2.js';
 import { forwardingPort, openWay, WAYS } from './ways.js';
@@ -122,7 +122,7 @@ it('a client with a small window that keeps up is not held to it on the link beh
   tags: ['slow'],
 }, async () => {
   const client = await clientOf('a standby far from its member', 64 * KIB);
-  expect(await client.list()).toBeLessThan(15);
+  expect(await client.list()).toBeLessThanOrEqual(9);
 });
 
 /** Its streams send as much as the port takes, up to a limit for all. */
@@ -147,6 +147,20 @@ describe.each(WAYS)('a %s port', (way) => {
     client.open(watch, 10);
     await client.until(() => client.dataBytes === 10 * MIB);
     expect((await sender.sentBytes()) - client.dataBytes).toBeLessThan(10 * 140 * KIB);
+  });
+
+  it('refuses new calls while 64 MiB of answers are unread', { tags: ['slow'] }, async () => {
+    const sender = eagerSender();
+    const client = new FrameClient((await openWay(way, { ...store, ...sender })).url, 0);
+    // In steps, so that little waits at the member behind a forwarding port.
+    for (const streams of [550, 1100]) {
+      client.open(watch, 550);
+      await client.until(() => client.blocks === streams);
+      await sender.sentBytes();
+    }
+    const received = once(client.socket, 'data');
+    client.open(put, 1, (id) => [emptyMessage(id)]);
+    expect(String((await received)[0])).toContain('too many requests');
   });
 
   it.each<[string, number, (client: FrameClient) => unknown, (client: FrameClient) => unknown]>([

@@ -13,11 +13,10 @@ import type { GrpcServer } from './grpc-server.js';
 import { shapesOf } from './shapes.js';
 import { StreamingCall } from './streaming-call.js';
 import { UnaryCall } from './unary-call.js';
+import { refusalToKeep } from './unread-answers.js';
 
-/** The most memory for incomplete messages of a connection, and also for answers that the client does not read. */
+/** The most memory for incomplete messages of a connection. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024;
-/** Calls that were taken before that much waited are answered, but not for ever: a turn may bring thousands. */
-const MAX_UNREAD_BYTES = 2 * MAX_HELD_BYTES;
 
 export class GrpcConnection implements Http2Host {
   readonly server: GrpcServer;
@@ -96,9 +95,7 @@ export class GrpcConnection implements Http2Host {
 
   /** The reason why an answer that cannot be sent now may not be queued either; null if it may. */
   refusalToKeep(): RpcError | null {
-    if (this.#connection.output.pendingBytes + this.#owedBytes <= MAX_UNREAD_BYTES) return null;
-    const text = `the answers that this connection does not read hold ${MAX_UNREAD_BYTES} bytes; this one is dropped`;
-    return new RpcError(StatusCode.RESOURCE_EXHAUSTED, text);
+    return refusalToKeep(this.#connection.output.pendingBytes + this.#owedBytes);
   }
 
   onDefect(error: unknown, method?: string): void {
@@ -141,8 +138,7 @@ export class GrpcConnection implements Http2Host {
   }
 
   #refusal(): GrpcHeadersOrRefusal | null {
-    const tooMuch =
-      this.#calls.size + this.#detached >= this.#maxCalls || this.#connection.output.pendingBytes > MAX_HELD_BYTES;
+    const tooMuch = this.#calls.size + this.#detached >= this.#maxCalls;
     return tooMuch ? { ok: false, status: etcdErrors.tooManyRequests } : null;
   }
 }

@@ -5,7 +5,7 @@
 
 /** The limit for all readers of one connection together. */
 export const MAX_READ_AHEAD_BYTES = 16 * 1024 * 1024;
-/** A larger window shows in the measurement two round trips later, so this doubles it with each round trip. */
+/** The factor by which the window of a reader that keeps up grows with each round trip. */
 const GAIN = 4;
 
 export interface ReadAheadBudget {
@@ -27,11 +27,14 @@ export class ReadAhead {
   taken(bytes: number, roundTripMs: number, openBytes: number): void {
     this.#takenBytes += bytes;
     const elapsedMs = performance.now() - this.#sinceMs;
-    if (elapsedMs < roundTripMs || elapsedMs === 0) return;
-    const earned = (GAIN * this.#takenBytes * roundTripMs) / elapsedMs;
+    const isMeasured = elapsedMs > roundTripMs;
+    const earned = GAIN * this.#takenBytes * (isMeasured ? roundTripMs / elapsedMs : 1);
     // Half is left for other readers.
     const available = (this.#budget.freeBytes + this.bytes) / 2;
-    this.#resize(Math.max(Math.floor(Math.min(earned, available)), Math.min(this.bytes, openBytes)));
+    // It grows at once, but shrinks only after a whole round trip.
+    const kept = isMeasured ? Math.min(this.bytes, openBytes) : this.bytes;
+    this.#resize(Math.max(Math.floor(Math.min(earned, available)), kept));
+    if (!isMeasured) return;
     this.#sinceMs += elapsedMs;
     this.#takenBytes = 0;
   }

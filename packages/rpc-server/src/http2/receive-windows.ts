@@ -75,9 +75,9 @@ export class ReceiveWindows {
   taken(stream: Http2Stream, bytes: number): void {
     // Forwarded data waits in the partner, also after this stream has closed.
     const holder = stream.partner ?? stream;
+    holder.readAhead?.taken(bytes, this.roundTrip.ms, stream.receiveWindow + holder.pendingBytes);
     // Most calls are too small to be worth a measurement.
     if (bytes >= MAX_FRAME_BYTES) holder.readAhead ??= new ReadAhead(holder.connection.windows.#budget);
-    holder.readAhead?.taken(bytes, this.roundTrip.ms, stream.receiveWindow + holder.pendingBytes);
     this.grant(stream);
   }
 

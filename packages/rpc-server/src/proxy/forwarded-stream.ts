@@ -6,6 +6,7 @@
 import { StatusCode } from '@understudy/protocol';
 import { failAnswer } from '../grpc/grpc-answer.js';
 import { isGrpcContentType, isGrpcRequest } from '../grpc/grpc-request.js';
+import { refusalToKeep } from '../grpc/unread-answers.js';
 import { corsHeaders } from '../http/admit-request.js';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { encodeFields } from '../http2/hpack-encoder.js';
@@ -126,7 +127,9 @@ export class ForwardedStream implements ClientRequest {
       if (messages !== null && isCutOff(headers, messages)) this.#lost();
       else stream.end(encodeFields(headers));
     } else if (messages === null || beginsGrpc(headers, endStream)) {
-      this.#sendHeaders(headers, endStream);
+      const refusal = messages === null || endStream ? null : refusalToKeep(stream.connection.output.pendingBytes);
+      if (refusal === null) this.#sendHeaders(headers, endStream);
+      else failAnswer(stream, refusal, false);
     } else {
       this.fail(`the member at ${this.#member?.target.host} answers with HTTP ${headers[':status']} instead of gRPC`);
     }
