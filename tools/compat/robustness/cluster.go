@@ -150,22 +150,46 @@ func must(err error) {
 	}
 }
 
+// standbyCount is at least one, except for etcd, so that some clients of every round are forwarded.
+func (c *cluster) standbyCount() int {
+	switch {
+	case c.etcd:
+		return 0
+	case c.shape == standbys:
+		return 2
+	}
+	return 1
+}
+
+// machineCount counts the voters, the standbys and the spares, which is also their order.
+func (c *cluster) machineCount() int {
+	count := 3 + c.standbyCount()
+	if c.shape == spares {
+		count += 2
+	}
+	return count
+}
+
 func (c *cluster) boot() {
 	for _, m := range c.machines[:3] {
 		m.first = initialCluster(c.machines[:3], "new")
 		c.start(m)
 	}
 	v := c.whole()
-	if c.shape != standbys {
+	count := c.standbyCount()
+	if count == 0 {
 		return
 	}
-	for _, m := range c.machines[3:] {
+	for _, m := range c.machines[3 : 3+count] {
 		m.first = joinFlags(c.machines[:3])
+		if c.shape != standbys {
+			m.first = append(m.first, "--role=standby-only")
+		}
 		c.start(m)
 	}
-	c.until("two standbys", func() (err error) {
+	c.until("the standbys are registered", func() (err error) {
 		var list struct{ Standbys []any }
-		if err = call(v.leader, "/understudy/v1/standby/list", "{}", 2*time.Second, &list); err == nil && len(list.Standbys) < 2 {
+		if err = call(v.leader, "/understudy/v1/standby/list", "{}", 2*time.Second, &list); err == nil && len(list.Standbys) < count {
 			err = fmt.Errorf("only %d", len(list.Standbys))
 		}
 		return err

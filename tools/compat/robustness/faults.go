@@ -14,8 +14,8 @@ import (
 type shape int
 
 const (
-	plain    shape = iota // nothing
-	spares                // two machines that do not run yet
+	plain    shape = iota // a standby that never votes
+	spares                // the same, and two machines that do not run yet
 	standbys              // two standbys, and a policy that acts within seconds
 )
 

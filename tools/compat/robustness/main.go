@@ -33,7 +33,7 @@ var (
 )
 
 // For clusters with spares or standbys: the ladder acts within seconds.
-const quickPolicy = "failoverAfter=2s stabilizationTime=500ms standbySyncInterval=500ms removeDelay=5s maxAutoRemovals=9 removalWindow=1s"
+const quickPolicy = "failoverAfter=2s stabilizationTime=500ms standbySyncInterval=500ms maxAutoRemovals=9 removalWindow=1s"
 
 func main() {
 	flag.Parse()
@@ -90,7 +90,7 @@ func (c *cluster) play(r *result, chosen []fault, l load) {
 			r.check("harness", fmt.Errorf("%v", problem))
 		}
 	}()
-	c.buildNetwork(map[shape]int{plain: 3, spares: 5, standbys: 5}[c.shape])
+	c.buildNetwork(c.machineCount())
 	c.round(r, chosen, l)
 }
 
@@ -119,7 +119,7 @@ func (c *cluster) configure() load {
 	c.command = []string{cmp.Or(os.Getenv("NODE"), "node"), path, "--ballast-bytes=0"}
 	policy := quickPolicy
 	if c.shape == standbys {
-		policy += " activeSize=3 warmReserve=" + pick("false", "true")
+		policy += " removeDelay=5s activeSize=3 warmReserve=" + pick("false", "true")
 	}
 	if c.shape != plain {
 		c.command = append(c.command, "--policy="+policy)

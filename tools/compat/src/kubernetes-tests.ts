@@ -15,6 +15,9 @@ import type { TestResults } from './test-results.js';
 const FOLDER = fileURLToPath(new URL('../kubernetes/', import.meta.url));
 const PACKAGES = ['./pkg/storage/etcd3', './pkg/storage/cacher', './pkg/storage/storagebackend/factory'];
 
+/** What the tests' clients connect to. */
+export type EndpointRole = 'member' | 'standby';
+
 /** A line of `go test -json`. */
 interface Report {
   readonly Action: string;
@@ -48,21 +51,22 @@ export async function fetchKubernetes(): Promise<string> {
  * Tests have the names `package.name`. Those that failed are run once more, alone, since some of them give the server
  * only 100 ms.
  */
-export async function runKubernetesTests(copy: string, kind: ServerKind): Promise<TestResults> {
+export async function runKubernetesTests(copy: string, kind: ServerKind, endpoint: EndpointRole): Promise<TestResults> {
   const server = kind === 'etcd' ? join(await etcdTools(), 'etcd') : `${process.execPath} ${SERVER_BIN}`;
-  const first = await runOnce(copy, '.', server);
+  const first = await runOnce(copy, '.', server, endpoint);
   if (first.failed.size === 0) return first;
   const names = [...first.failed.keys()].map((test) => test.replace(/.*\./, ''));
-  const { passed, failed } = await runOnce(copy, `^(${names.join('|')})$`, server);
+  const { passed, failed } = await runOnce(copy, `^(${names.join('|')})$`, server, endpoint);
   return { passed: new Set([...first.passed, ...passed].filter((test) => !failed.has(test))), failed };
 }
 
 /** Throws if something could not be compiled. */
-async function runOnce(copy: string, pattern: string, server: string): Promise<TestResults> {
+async function runOnce(copy: string, pattern: string, server: string, endpoint: EndpointRole): Promise<TestResults> {
   const args = ['test', '-json', '-vet=off', '-count=1', '-p=1', '-timeout=30m', `-run=${pattern}`, ...PACKAGES];
   const env = {
     ...process.env,
     UNDERSTUDY_SERVER: server,
+    ENDPOINT_ROLE: endpoint,
     GRPC_GO_LOG_SEVERITY_LEVEL: 'none',
   };
   const tests = spawn('go', args, { cwd: copy, env, stdio: ['ignore', 'pipe', 'inherit'] });

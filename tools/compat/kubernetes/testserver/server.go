@@ -1,5 +1,6 @@
 // Package testserver takes the place of the package of that name in k8s.io/apiserver, which runs an etcd inside of each
-// test: this one runs the server of this repository, by the command in UNDERSTUDY_SERVER.
+// test: this one runs the server of this repository, by the command in UNDERSTUDY_SERVER. If ENDPOINT_ROLE is
+// "standby", the endpoint that the tests know is a standby of that server.
 package testserver
 
 import (
@@ -42,7 +43,7 @@ func RunEtcd(t testing.TB, config *embed.Config) *kubernetes.Client {
 	if config == nil {
 		config = NewTestConfig(t)
 	}
-	running := start(t, flags(config))
+	running := startCluster(t, config)
 	tls, err := config.ClientTLSInfo.ClientConfig()
 	if err != nil {
 		t.Fatal(err)
@@ -61,6 +62,23 @@ func RunEtcd(t testing.TB, config *embed.Config) *kubernetes.Client {
 	return client
 }
 
+// startCluster returns a context that ends with the server at the client URL of config.
+func startCluster(t testing.TB, config *embed.Config) context.Context {
+	if os.Getenv("ENDPOINT_ROLE") != "standby" {
+		return startMember(t, config)
+	}
+	member := *config
+	member.Dir, member.ListenClientUrls, member.ListenPeerUrls = t.TempDir(), freeURL(), freeURL()
+	member.ListenClientUrls[0].Scheme = config.ListenClientUrls[0].Scheme
+	startMember(t, &member)
+	join := "--join=" + member.ListenPeerUrls[0].String()
+	return start(t, append(flags(config), "--name=standby", "--role=standby-only", join))
+}
+
+func startMember(t testing.TB, config *embed.Config) context.Context {
+	return start(t, append(flags(config), "--initial-cluster=default="+config.ListenPeerUrls[0].String()))
+}
+
 func flags(config *embed.Config) []string {
 	client, peer := config.ListenClientUrls[0].String(), config.ListenPeerUrls[0].String()
 	given := []string{
@@ -70,7 +88,6 @@ func flags(config *embed.Config) []string {
 		"--advertise-client-urls=" + client,
 		"--listen-peer-urls=" + peer,
 		"--initial-advertise-peer-urls=" + peer,
-		"--initial-cluster=default=" + peer,
 		"--quota-backend-bytes=" + strconv.FormatInt(config.QuotaBackendBytes, 10),
 	}
 	if every := config.WatchProgressNotifyInterval; every != 0 {
