@@ -21,7 +21,7 @@ const (
 )
 
 // connect makes clients with one connection each, to the endpoints in turn. They retry no request, so each failure counts.
-func (shape Shape) connect(count int) []*clientv3.Client {
+func (shape Shape) connect(count int, options ...grpc.DialOption) []*clientv3.Client {
 	redial := grpc.WithConnectParams(grpc.ConnectParams{
 		Backoff:           backoff.Config{BaseDelay: redialEvery, Multiplier: 1, MaxDelay: redialEvery},
 		MinConnectTimeout: time.Second,
@@ -32,7 +32,7 @@ func (shape Shape) connect(count int) []*clientv3.Client {
 			Endpoints:       []string{shape.Endpoints[i%len(shape.Endpoints)]},
 			TLS:             trusting(shape.CaFile),
 			Token:           shape.Token,
-			DialOptions:     []grpc.DialOption{redial},
+			DialOptions:     append([]grpc.DialOption{redial}, options...),
 			MaxUnaryRetries: 1,
 			Logger:          zap.NewNop(),
 		})

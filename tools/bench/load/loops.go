@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
@@ -56,7 +57,7 @@ func closedLoop(shape Shape, connections []*clientv3.Client, send request, outco
 				if ended(number) {
 					return
 				}
-				outcomes.add(timed(send, connections[i%len(connections)], number))
+				outcomes.add(shape.timed(send, connections[i%len(connections)], number))
 			}
 		})
 	}
@@ -69,7 +70,7 @@ func openLoop(shape Shape, connections []*clientv3.Client, send request, outcome
 	began := time.Now()
 	for number := range int(shape.Seconds * shape.PerSecond) {
 		time.Sleep(time.Until(began.Add(seconds(float64(number) / shape.PerSecond))))
-		requests.Go(func() { outcomes.add(timed(send, connections[number%len(connections)], number)) })
+		requests.Go(func() { outcomes.add(shape.timed(send, connections[number%len(connections)], number)) })
 	}
 	requests.Wait()
 }
@@ -92,9 +93,9 @@ func ordinaryDay(shape Shape) Result {
 	return result
 }
 
-func timed(send request, client *clientv3.Client, number int) (time.Duration, error) {
+func (shape Shape) timed(send request, client *clientv3.Client, number int) (time.Duration, error) {
 	sent := time.Now()
-	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(seconds(shape.TimeoutSeconds), requestTimeout))
 	defer cancel()
 	err := send(ctx, client, number)
 	return time.Since(sent), err

@@ -21,6 +21,8 @@ type Shape struct {
 	Seconds    float64
 	PerSecond  float64
 	ValueBytes int
+	// The limit for each request of a loop; 0 for requestTimeout.
+	TimeoutSeconds float64
 	// Requests use the keys from FirstKey to FirstKey+Keys-1.
 	FirstKey int
 	Keys     int
@@ -61,6 +63,8 @@ func run(shape Shape) Result {
 		return ordinaryDay(shape)
 	case "fan-out":
 		return fanOut(shape)
+	case "stall":
+		return stall(shape)
 	case "bystanders":
 		return bystanders(shape)
 	case "failover":

@@ -6,7 +6,9 @@ import (
 	"sync"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
 )
 
 // watch returns when the watcher exists. All watchers of a client share one stream.
@@ -21,6 +23,22 @@ func watch(client *clientv3.Client, key string, onEvent func(*clientv3.Event), o
 			}
 		}
 	}()
+}
+
+// stall puts one key at a fixed rate, while none of its watchers reads. Each watcher has a stream of its own.
+func stall(shape Shape) Result {
+	// A window that grows would move the backlog into this process.
+	connections := shape.connect(shape.Connections, grpc.WithStaticStreamWindowSize(64*1024))
+	create := &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte(shape.key(0))}}
+	for i := range shape.Watchers {
+		stream, err := pb.NewWatchClient(connections[i%len(connections)].ActiveConnection()).Watch(context.Background())
+		check(err)
+		check(stream.Send(&pb.WatchRequest{RequestUnion: create}))
+		_, err = stream.Recv()
+		check(err)
+	}
+	shape.Watchers = 0
+	return measure(shape, openLoop, put(shape))
 }
 
 // fanOut puts one key at a fixed rate, and measures the time from each put to each of its events. A missing event is

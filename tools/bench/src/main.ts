@@ -13,6 +13,9 @@ import { chartOf } from './chart.js';
 import { type Figures, linesOf, readFigures, saveFigures, worseLines } from './committed-figures.js';
 import { Comparison } from './comparison.js';
 import { failovers } from './failover.js';
+import { benchDistance } from './forward/distance.js';
+import { benchForwardedDay } from './forward/forwarded-day.js';
+import { stalledWatches } from './forward/stalled-watches.js';
 import { buildGoLoad } from './go-load.js';
 import { benchGrowth } from './growth.js';
 import { benchIdle } from './idle.js';
@@ -48,7 +51,6 @@ import { benchSlowDisk } from './slow/slow-disk.js';
 import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
 import { benchControlPlanes } from './together/control-planes.js';
-import { benchForwarding } from './together/forwarding.js';
 import { benchOrdinaryDay } from './together/ordinary-day.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -99,8 +101,9 @@ const SCENARIOS_HELP = `
 Scenarios with both sides at the same moment, for CPU in percent of a core and peak memory:
   day         an ordinary day: --rate of Kubernetes' writes a second, and as many gets; needs Go
   quiet-day   the same at a fifth of that rate
-  forward     the load of day through a standby, beside "etcd grpc-proxy"; only these two processes count
-  forward-tls the same with TLS; needs openssl
+  forward     the load of day through a standby, beside "etcd grpc-proxy"; only these two processes count.
+              Before it, in turns: lists of 20 MB and puts of 1 MB over 30 ms, and 1,000 stalled watches
+  forward-tls the load of day through them with TLS; needs openssl
   kubernetes  a control plane with 200 nodes and 2,000 pods, under load and at rest; needs Kubernetes and openssl
 Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
   puts        256 bytes, by 1 client and by 1,000
@@ -232,8 +235,12 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   day: (comparison) => benchOrdinaryDay(comparison, day),
   'quiet-day': (comparison) => benchOrdinaryDay(comparison, { ...day, rate: day.rate / 5 }),
   'day-latency': inTurns(ordinaryLatencies),
-  forward: (comparison) => benchForwarding(comparison, day, { tls: false }),
-  'forward-tls': (comparison) => benchForwarding(comparison, day, { tls: true }),
+  forward: async (comparison) => {
+    await benchDistance(comparison, { ...pairs, sides: servers });
+    await inTurns(stalledWatches)(comparison);
+    await benchForwardedDay(comparison, day, { tls: false });
+  },
+  'forward-tls': (comparison) => benchForwardedDay(comparison, day, { tls: true }),
   kubernetes: (comparison) => benchControlPlanes(comparison, spans),
   updates: inTurns(updates),
   uncompacted: inTurns(uncompactedUpdates),

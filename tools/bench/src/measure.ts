@@ -27,6 +27,7 @@ export interface LoadShape {
     | 'renew'
     | 'day'
     | 'fan-out'
+    | 'stall'
     | 'failover'
     | 'first-read'
     | 'bystanders';
@@ -39,6 +40,8 @@ export interface LoadShape {
   readonly requests?: number;
   readonly seconds?: number;
   readonly perSecond?: number;
+  /** The limit for each request of a loop. Default 10. */
+  readonly timeoutSeconds?: number;
   readonly valueBytes?: number;
   readonly firstKey?: number;
   /** How many distinct keys; after them, puts begin again with the first. Default: one for each request. */

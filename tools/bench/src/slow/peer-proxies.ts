@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { relay } from '../relay.js';
 
 const HOST = '127.0.0.1';
 
@@ -43,16 +43,4 @@ export class PeerProxies {
 async function diallerOf({ remotePort = 0, localPort = 0 }: Socket): Promise<number> {
   const { stdout } = await promisify(execFile)('ss', ['-Htnp', `sport = :${remotePort} and dport = :${localPort}`]);
   return Number(/pid=(\d+)/.exec(stdout)?.[1]);
-}
-
-/** Keeps the order. Delays overlap, so the bandwidth is not limited. */
-function relay(from: Socket, to: Socket, delayMs: () => Promise<number>): void {
-  let delivered = Promise.resolve();
-  const enqueue = (deliver: () => void): void => {
-    const due = delayMs().then((ms) => (ms > 0 ? delay(ms) : undefined));
-    delivered = Promise.all([delivered, due]).then(deliver);
-  };
-  from.on('data', (bytes) => enqueue(() => to.write(bytes)));
-  from.on('close', () => enqueue(() => to.destroySoon()));
-  from.on('error', () => from.destroy());
 }
