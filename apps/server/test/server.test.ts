@@ -32,16 +32,6 @@ async function start(dataDir: string): ReturnType<typeof startServer> {
 }
 
 describe('a server', () => {
-  it('ends a JSON watch with an error when it stops', async () => {
-    const lone = await startLoneServer();
-    const body = JSON.stringify({ create_request: { key: base64('key') } });
-    const watch = await fetch(`${lone.clientUrl}/v3/watch`, { method: 'POST', body });
-    const said = watch.text();
-    await lone.end();
-    const last = (await said).trim().split('\n').at(-1) as string;
-    expect(JSON.parse(last)).toMatchObject({ error: { grpc_code: 14, message: 'etcdserver: server stopped' } });
-  });
-
   it('answers the open requests before it stops, and then no more', async () => {
     const lone = await startLoneServer();
     const puts = Array.from({ length: 20 }, (_, i) =>

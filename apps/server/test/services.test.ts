@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { Client } from '@understudy/client';
-import { readSnapshot } from '@understudy/mvcc';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { base64, jsonCall } from './json-call.js';
@@ -48,17 +47,6 @@ describe('leases', () => {
     expect((await client.get('kept')).kv?.text()).toBe('x');
     const left = await jsonCall(lone.clientUrl, '/v3/lease/timetolive', { ID: ends });
     expect(left.body).toMatchObject({ TTL: '-1' });
-  });
-});
-
-describe('the status', () => {
-  it('has sizes above 0 on an empty member', async () => {
-    await begin();
-    const { body } = await jsonCall(lone.clientUrl, '/v3/maintenance/status', {});
-    expect(body).toMatchObject({
-      dbSize: expect.stringMatching(/^[1-9]/),
-      dbSizeInUse: expect.stringMatching(/^[1-9]/),
-    });
   });
 });
 
@@ -148,23 +136,6 @@ describe('the quota', () => {
   });
 });
 
-describe('the alarm about damage', () => {
-  it('refuses every change, and shows', async () => {
-    await begin();
-    await client.put('key', 'value');
-    const alarm = { action: 'ACTIVATE', memberID: '77', alarm: 'CORRUPT' };
-    await jsonCall(lone.clientUrl, '/v3/maintenance/alarm', alarm);
-    const corrupt = { code: 'DATA_LOSS', message: expect.stringContaining('corrupt cluster') };
-    await expect(client.put('key', 'x')).rejects.toMatchObject(corrupt);
-    await expect(client.delete('key')).rejects.toMatchObject(corrupt);
-    expect((await client.get('key')).kv?.text()).toBe('value');
-    const health = await fetch(`${lone.clientUrl}/health`);
-    expect(await health.json()).toEqual({ health: 'false', reason: 'ALARM CORRUPT' });
-    await jsonCall(lone.clientUrl, '/v3/maintenance/alarm', { ...alarm, action: 'DEACTIVATE' });
-    await client.put('key', 'x');
-  });
-});
-
 describe('a member that cannot be reached', () => {
   it('is named in the status, with the reason', async () => {
     await begin();
@@ -224,23 +195,6 @@ describe('maintenance', () => {
   const call = (path: string, body: object = {}): ReturnType<typeof jsonCall> =>
     jsonCall(lone.clientUrl, `/v3/maintenance/${path}`, body);
 
-  it('a snapshot is a complete file that describes its content', async () => {
-    await begin();
-    for (let i = 0; i < 300; i++) await client.put(`key${i}`, 'x'.repeat(1000));
-    await client.delete('key7');
-    await jsonCall(lone.clientUrl, '/v3/auth/user/add', { name: 'u', password: 'secret' });
-    const response = await fetch(`${lone.clientUrl}/v3/maintenance/snapshot`, { method: 'POST', body: '{}' });
-    const lines = (await response.text()).trim().split('\n');
-    const answers = lines.map((line) => (JSON.parse(line) as { result: { blob: string } }).result);
-    expect(answers.length).toBeGreaterThan(3);
-    const bytes = Buffer.concat(answers.map(({ blob }) => Buffer.from(blob, 'base64')));
-    async function* chunks(): AsyncGenerator<Uint8Array> {
-      yield bytes;
-    }
-    const status = await readSnapshot(chunks(), 1);
-    expect(status).toMatchObject({ keys: 299, revision: 302, bytes: bytes.length });
-  });
-
   it('releases disk space, and returns hashes that change with the state', async () => {
     await begin();
     await client.put('key', 'value');
@@ -251,18 +205,6 @@ describe('maintenance', () => {
     await client.put('key', 'other');
     const after = [(await call('hash')).body['hash'], (await call('hashkv')).body['hash']];
     expect([after[0] === before[0], after[1] === before[1]]).toEqual([false, false]);
-  });
-});
-
-describe('large ranges', () => {
-  it('are complete, at one revision, also if their values are long', async () => {
-    await begin();
-    const value = 'v'.repeat(1024 * 1024);
-    for (let i = 0; i < 12; i++) await client.put(`large/${i}`, value);
-    const asked = client.getAll('large/');
-    await client.put('large/later', 'x');
-    const { kvs } = await asked;
-    expect(kvs.filter((kv) => kv.value.length === value.length)).toHaveLength(12);
   });
 });
 

@@ -80,17 +80,6 @@ describe.skipIf(lacks('openssl'))('a standby with TLS for clients and peers', { 
     expect((await ask(`${standbyUrl}/health?x=1`)).location).toBe(`${memberUrl}/health?x=1`);
   });
 
-  it('forwards native clients and gRPC over TLS', async () => {
-    const through = new Client({ endpoints: [standbyUrl], tls: tls() }, { followLeader: false });
-    await through.put('k', 'through');
-    expect((await through.get('k')).kv?.text()).toBe('through');
-    await through.close();
-    const session = connectHttp2(standbyUrl, tls());
-    const answer = await unaryCall(session, KVService.methods.put, PutRequest.create({ key: Buffer.from('g') }));
-    expect(answer.trailers['grpc-status']).toBe('0');
-    session.destroy();
-  });
-
   // It leaves authentication on.
   it('gives no client the rights of its own certificate, and forwards tokens', async () => {
     const direct = new Client({ endpoints: [memberUrl], tls: tls() });

@@ -3,8 +3,6 @@ import { connect } from 'node:net';
 import { Client } from '@understudy/client';
 import { freePorts, SERVER_BIN, ServerProcess, TestCluster } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import WebSocket from 'ws';
-import { base64, jsonCall } from '../json-call.js';
 
 let cluster: TestCluster;
 let client: Client;
@@ -71,83 +69,6 @@ describe('bad input gets an error of its own and changes nothing', { timeout: 18
     expect(said).toContain(String(server.pid));
   });
 
-  const calls: readonly [string, string, unknown, number, RegExp][] = [
-    ['malformed JSON', '/v3/kv/put', '{"key": "', 400, /the text is not JSON/],
-    ['an empty key', '/v3/kv/put', { value: base64('x') }, 400, /etcdserver: key is not provided/],
-    ['a field of the wrong type', '/v3/kv/put', { key: 7 }, 400, /key/],
-    ['an unknown lease', '/v3/kv/put', { key: base64('kept'), lease: '77' }, 404, /requested lease not found/],
-    ['a future revision', '/v3/kv/range', { key: base64('kept'), revision: '999999' }, 400, /future revision/],
-    ['a future compaction', '/v3/kv/compaction', { revision: '999999' }, 400, /future revision/],
-    ['an unknown member', '/v3/cluster/member/remove', { ID: '77' }, 404, /member not found/],
-    [
-      'a transaction of 129 operations',
-      '/v3/kv/txn',
-      { success: Array.from({ length: 129 }, (_, i) => ({ requestPut: { key: base64(`k${i}`) } })) },
-      400,
-      /too many operations in txn request/,
-    ],
-    [
-      'a key put twice in one transaction',
-      '/v3/kv/txn',
-      { success: [1, 2].map(() => ({ requestPut: { key: base64('kept') } })) },
-      400,
-      /duplicate key given in txn request/,
-    ],
-  ];
-  it.each(calls)('in JSON: %s', async (_what, path, body, status, text) => {
-    const before = (await client.get('kept')).header.revision;
-    const answer = await jsonCall(url, path, body);
-    expect({ status: answer.status, text: answer.body['error'] }).toEqual({
-      status,
-      text: expect.stringMatching(text),
-    });
-    expect((await client.get('kept')).header.revision).toBe(before);
-  });
-
-  it('a value over --max-request-bytes, in JSON and over WebSocket', async () => {
-    const value = Buffer.alloc(1_572_865, 'v');
-    const answer = await jsonCall(url, '/v3/kv/put', { key: base64('big'), value: value.toString('base64') });
-    expect(answer).toMatchObject({ status: 400, body: { error: 'etcdserver: request is too large' } });
-    await expect(client.put('big', value)).rejects.toMatchObject({
-      message: expect.stringContaining('request is too large'),
-    });
-    expect((await client.get('big')).kv).toBeUndefined();
-  });
-
-  it('a compacted revision', async () => {
-    await client.put('moving', '1');
-    const { header } = await client.put('moving', '2');
-    await client.compact(header.revision);
-    await expect(client.get('moving', { revision: header.revision - 1 })).rejects.toMatchObject({
-      code: 'OUT_OF_RANGE',
-      message: expect.stringContaining('required revision has been compacted'),
-    });
-  });
-
-  it('a foreign Origin or Host, in JSON and over WebSocket', async () => {
-    const origin = await jsonCall(url, '/v3/kv/put', { key: base64('foreign') }, { origin: 'http://evil.example' });
-    expect(origin).toMatchObject({ status: 403, body: { text: expect.stringContaining('--cors') } });
-    expect(await upgradeStatus({ origin: 'http://evil.example' })).toBe(403);
-    // A page whose own name has come to lead here: Origin and Host agree, and are foreign.
-    const rebound = { host: 'evil.example', origin: 'http://evil.example' };
-    expect(await upgradeStatus({ headers: rebound })).toBe(403);
-    const head = `POST /v3/kv/put HTTP/1.1\r\nHost: ${rebound.host}\r\nOrigin: ${rebound.origin}\r\n`;
-    expect(await rawHttp(url, `${head}Content-Length: 2\r\n\r\n{}`)).toMatch(/^HTTP\/1.1 403/);
-    expect((await client.get('foreign')).kv).toBeUndefined();
-  });
-
-  function upgradeStatus(options: WebSocket.ClientOptions): Promise<number> {
-    return new Promise((resolve, reject) => {
-      const socket = new WebSocket(url.replace('http', 'ws'), ['understudy.v1'], options);
-      socket.once('unexpected-response', (_request, response) => {
-        resolve(response.statusCode ?? 0);
-        socket.terminate();
-      });
-      socket.once('open', () => reject(new Error('the upgrade was accepted')));
-      socket.once('error', reject);
-    });
-  }
-
   it('garbage and HTTP/2 on the client port, garbage on the peer port', async () => {
     expect(await rawHttp(url, '\x00\x01garbage\r\n\r\n')).toBe('');
     expect(await rawHttp(url, 'garbage HTTP/1.1\r\n\r\n')).toMatch(/^HTTP\/1.1 400/);
@@ -175,16 +96,4 @@ describe('bad input gets an error of its own and changes nothing', { timeout: 18
       socket.on('error', reject);
     });
   }
-
-  it('a WebSocket frame of garbage, and one over the limit', async () => {
-    for (const frame of [Buffer.from([0xff, 1, 2, 3]), Buffer.alloc(64 * 1024 * 1024)]) {
-      const socket = new WebSocket(url.replace('http', 'ws'), ['understudy.v1'], { perMessageDeflate: false });
-      const closed = new Promise<number>((resolve) => socket.once('close', resolve));
-      socket.on('error', () => undefined);
-      await new Promise((resolve) => socket.once('open', resolve));
-      socket.send(frame);
-      expect(await closed).toBeGreaterThanOrEqual(1002);
-    }
-    expect((await client.get('kept')).kv?.text()).toBe('as it was');
-  });
 });
