@@ -31,7 +31,7 @@ export type { Hold, HoldReason } from './planner/hold.js';
 export { type Plan, plan } from './planner/plan.js';
 export { takesPlaceOf } from './planner/situation.js';
 export { nextCandidates } from './planner/standby-choice.js';
-export { formatDuration, parseDuration } from './policy/duration.js';
+export { formatDuration, parseDuration, parseLongDuration } from './policy/duration.js';
 export {
   DEFAULT_POLICY_BASIS,
   type Policy,

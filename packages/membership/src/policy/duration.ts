@@ -1,12 +1,13 @@
 /**
  * Durations as operators write them, in flags, in the policy and for the command line tool: `500ms`, `1.5s`, `1m30s`,
- * `2h`. The grammar is that of etcd's flags. Whole milliseconds in code.
+ * `2h`. The grammar is that of etcd's flags, with days and weeks added. Whole milliseconds in code.
  */
 
 const UNITS_MS = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
 /** These are read, but never printed. The micro sign and the Greek letter look the same. */
 const SMALL_UNITS_MS = { us: 1e-3, '\u00b5s': 1e-3, '\u03bcs': 1e-3, ns: 1e-6 } as const;
 const UNIT_MS: ReadonlyMap<string, number> = new Map(Object.entries({ ...UNITS_MS, ...SMALL_UNITS_MS }));
+const LONG_UNIT_MS: ReadonlyMap<string, number> = new Map([...UNIT_MS, ['d', 86_400_000], ['w', 604_800_000]]);
 /** An amount and its unit, directly after the part before. */
 const PART = /(\d+(?:\.\d*)?|\.\d+)([^\d.]*)/gy;
 
@@ -15,12 +16,21 @@ const PART = /(\d+(?:\.\d*)?|\.\d+)([^\d.]*)/gy;
  * one or more decimal numbers, each with a unit: `h`, `m`, `s`, `ms`, `us` or `ns`. Only `0` needs none.
  */
 export function parseDuration(text: string): number | undefined {
+  return parseWith(UNIT_MS, text);
+}
+
+/** Like `parseDuration`, with two units that etcd lacks: `d` is 24 hours, and `w` is 7 days. */
+export function parseLongDuration(text: string): number | undefined {
+  return parseWith(LONG_UNIT_MS, text);
+}
+
+function parseWith(unitMs: ReadonlyMap<string, number>, text: string): number | undefined {
   const unsigned = text.replace(/^\+/, '');
   if (unsigned === '0') return 0;
   let totalMs = 0;
   let length = 0;
   for (const [part, amount, unit = ''] of unsigned.matchAll(PART)) {
-    totalMs += Number(amount) * (UNIT_MS.get(unit) ?? Number.NaN);
+    totalMs += Number(amount) * (unitMs.get(unit) ?? Number.NaN);
     length += part.length;
   }
   // To nanoseconds first, or the rounding error of 1.1h would add a millisecond.

@@ -3,7 +3,7 @@
  * field without the unit. This file only parses; `resolvePolicy` checks the values.
  */
 import type { PromoteTriggers } from '../view/cluster-view.js';
-import { formatDuration, parseDuration } from './duration.js';
+import { formatDuration, parseLongDuration } from './duration.js';
 import type { Policy, PolicySettings } from './policy.js';
 
 export type PolicySettingsResult =
@@ -25,7 +25,7 @@ const COUNT: Notation<number> = {
   expects: 'a whole number',
 };
 const DURATION: Notation<number> = {
-  parse: parseDuration,
+  parse: parseLongDuration,
   format: formatDuration,
   expects: 'a duration like 500ms, 15s, 1m30s or 2h',
 };
