@@ -65,7 +65,7 @@ export function startAsInitialMember(reports: readonly ClusterReport[], config: 
   if (other !== undefined) {
     return refuseFlag(
       'initial-cluster',
-      `its members are cluster ${other.clusterId} already, not ${formatId(clusterId)}; if they were restored from a snapshot, restore the same file here. Else run "member add" there and start with --initial-cluster-state=existing`,
+      `its members are cluster ${other.clusterId} already, not ${formatId(clusterId)}; if they were restored from a snapshot, restore the same file here. If one was started alone before, it is a separate cluster: move its data directory away and restart it, or keep its data and start this machine with --join in place of --initial-cluster. Else run "member add" there and start with --initial-cluster-state=existing`,
     );
   }
   const known = reports.flatMap((report) => report.members.filter((member) => member.id === formatId(own.id)));
