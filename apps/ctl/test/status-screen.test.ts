@@ -3,6 +3,7 @@ import { problemOf } from '@understudy/membership';
 import {
   AlarmType,
   BackupStatus,
+  ClusterEvent,
   ClusterState,
   ClusterStatusResponse,
   Decision,
@@ -15,6 +16,10 @@ import {
 import { expect, it } from 'vitest';
 import { leaderState } from '../src/leader-state.js';
 import { ledReport } from '../src/output/status/led.js';
+import { type Layout, screen } from '../src/output/status/screen.js';
+import { terminalScreen } from '../src/output/status/terminal.js';
+
+const PIPE: Layout = (sections) => screen(sections, 100);
 
 function member(id: number, fields: Partial<LadderMember> = {}): LadderMember {
   const urls = { peerUrls: [`http://10.0.0.${id}:2380`], clientUrls: [`http://10.0.0.${id}:2379`] };
@@ -25,7 +30,7 @@ function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<ClusterS
   const status = ClusterStatusResponse.create({ voters: 3, answeringVoters: 2, quorum: 2, ...fields });
   return ledReport(
     { answer: status, state: ClusterState.create({ confirmed: true, status, ...more }) },
-    100,
+    PIPE,
     0,
   ).lines.join('\n');
 }
@@ -78,7 +83,7 @@ it('fills the state from single calls if the leader runs an earlier release', as
   } as unknown as Client;
   const state = await leaderState(client, answer, undefined);
   expect(state.problems?.items).toMatchObject([{ code: 'NOSPACE' }, { code: 'unreachable', memberId: 5 }]);
-  expect(ledReport({ answer, state }, 100, 0).lines.join('\n')).toMatch(
+  expect(ledReport({ answer, state }, PIPE, 0).lines.join('\n')).toMatch(
     /n5 +learner.*\n +n6 +standby +needs approval.*NEXT\n +n5 is behind\n +but for the pause: promote n5/s,
   );
 });
@@ -90,7 +95,7 @@ it.each([
   const answer = ClusterStatusResponse.create({ voters: 1, answeringVoters: 1, quorum: 1, problems: { items: [] } });
   const client = { call: async () => ({ status: BackupStatus.create({ enabled: true, error }) }) } as unknown as Client;
   const state = await leaderState(client, answer, undefined);
-  expect(ledReport({ answer, state }, 100, 0).lines[1]).toContain(headline);
+  expect(ledReport({ answer, state }, PIPE, 0).lines[1]).toContain(headline);
 });
 
 it.each([20, 36, 63])('keeps a name of %i characters whole, and its id too', (length) => {
@@ -140,7 +145,7 @@ it('shows fresh timings and the three heaviest clients, within its width', () =>
   ].map((report) => MemberReport.create({ ...report, performance: MemberPerformance.create(report.performance) }));
   const state = ClusterState.create({ confirmed: true, status, reports });
   const picture = { state, events: [], series: [] } as unknown as ClusterPicture;
-  const { lines, answer, tables } = ledReport({ answer: status, state, picture }, 100, 0);
+  const { lines, answer, tables } = ledReport({ answer: status, state, picture }, PIPE, 0);
   const screen = lines.join('\n');
   expect(screen).toMatch(/n1 +400ms +0.0ms +unknown\n +n2 +unknown +unknown +1.5ms\n +n3( +unknown){3}\n/);
   expect(screen).toMatch(/10.1.0.4:5000 +app +n2 +20\/s +2 KiB\/s +4.0/);
@@ -148,4 +153,44 @@ it('shows fresh timings and the three heaviest clients, within its width', () =>
   expect(lines.filter((line) => line.length > 100 || /\p{Cc}/u.test(line))).toEqual([]);
   expect(answer.members.map(({ performance }) => performance?.syncUs)).toEqual([400_000, 0, undefined]);
   expect(tables).toHaveLength(3);
+});
+
+function onTerminal(members: LadderMember[], more: Partial<ClusterState> = {}): string[] {
+  const status = ClusterStatusResponse.create({
+    voters: 5,
+    answeringVoters: 5,
+    quorum: 3,
+    failureTolerance: 2,
+    members,
+  });
+  const reports = members.map(({ id }) => MemberReport.create({ id }));
+  const state = ClusterState.create({ confirmed: true, status, reports, ...more });
+  const events = [1, 2, 3, 4, 5].map((at) => ClusterEvent.create({ text: `event ${at}`, outcome: 'done' }));
+  const picture = { state, events, series: [] } as unknown as ClusterPicture;
+  return [...ledReport({ answer: status, state, picture }, (all) => terminalScreen(all, 80, state), 0).lines];
+}
+
+const FIVE = [1, 2, 3, 4, 5].map((id) => member(id));
+
+it('fits a healthy cluster of five into a small terminal, with long names, zones and backups too', () => {
+  const pods = FIVE.map(({ id }) => {
+    const name = `store-understudy-${id}`;
+    return member(id, { name, zone: 'eu-central-1a', clientUrls: [`https://${name}.store.default.svc:2379`] });
+  });
+  const backup = BackupStatus.create({ enabled: true, url: 's3://backups/production/store', lastGoodMs: 1 });
+  for (const lines of [onTerminal(FIVE), onTerminal(pods, { backup })]) {
+    expect(lines.length).toBeLessThanOrEqual(22);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  }
+  expect(onTerminal(FIVE).join('\n')).toMatch(/ENDPOINT +ID\n.*event 5\n\n.*status --all/s);
+});
+
+it.each([
+  ['disk-slow', ['TIMINGS']],
+  ['disk-full', ['RESOURCES']],
+  ['unreachable', []],
+] as const)('on a terminal, %s is explained by %j, and the headline stays in view', (code, headings) => {
+  const lines = onTerminal(FIVE, { problems: { items: [problemOf(code, member(2))] } });
+  expect(lines.filter((line) => ['TIMINGS', 'RESOURCES'].includes(line))).toEqual(headings);
+  expect(lines.slice(-22).join('\n')).toContain('Degraded.');
 });

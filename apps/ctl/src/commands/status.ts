@@ -11,6 +11,8 @@ import { leaderState } from '../leader-state.js';
 import { PAGE_COLUMNS } from '../output/columns.js';
 import { leaderlessReport } from '../output/status/leaderless.js';
 import { ledReport } from '../output/status/led.js';
+import { type Layout, screen } from '../output/status/screen.js';
+import { terminalScreen } from '../output/status/terminal.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 
 const { methods } = LadderService;
@@ -23,23 +25,27 @@ const PICTURE_MS = 3500;
 export function addStatusCommand(program: Command, context: RunContext): void {
   const command = program
     .command('status')
-    .description('the leader, failure tolerance, machines and next steps; works without a quorum');
+    .description('the leader, failure tolerance, machines and next steps; works without a quorum')
+    .option('--all', 'on a terminal, print all that a pipe gets: also resources, timings and clients');
   command.argument('[words...]').usage('[options]');
-  command.action(async (words: string[]) => {
+  command.action(async (words: string[], { all = false }: { all?: boolean }) => {
     if (words.length > 0) throw badArgs('status command accepts no arguments');
     const columns = Math.min(context.io.columns ?? PAGE_COLUMNS, PAGE_COLUMNS);
+    const isBrief = context.io.columns !== undefined && !all;
+    const layout: Layout = (sections, state) =>
+      isBrief ? terminalScreen(sections, columns, state) : screen(sections, columns);
     await withClient(context, command, async (scope) => {
       const observing = scope.client.ladder.picture().catch(() => undefined);
       const beganMs = performance.now();
       const seen = await look(scope);
       if ('surveyed' in seen) {
-        scope.printer.report(leaderlessReport(seen.surveyed, columns, await withTimeout(observing, PICTURE_MS)));
+        scope.printer.report(leaderlessReport(seen.surveyed, layout, await withTimeout(observing, PICTURE_MS)));
         return;
       }
       // What has delayed the leader's answer delays the picture too.
       const picture = await withTimeout(observing, Math.max(PICTURE_MS, performance.now() - beganMs));
       const state = await leaderState(scope.client, seen, picture?.state);
-      scope.printer.report(ledReport({ answer: seen, state, picture }, columns, Date.now()));
+      scope.printer.report(ledReport({ answer: seen, state, picture }, layout, Date.now()));
     });
   });
 }

@@ -12,16 +12,16 @@ import {
   endpointOf,
   healthLine,
   inLadderOrder,
+  type Layout,
   nameOf,
   problemLines,
-  screen,
   withNames,
 } from './screen.js';
 
 /** `picture` is what one member remembers. */
 export function leaderlessReport(
   state: ClusterState,
-  columns: number,
+  layout: Layout,
   picture?: ClusterPicture,
 ): Report<ClusterStatusResponse> {
   const { status = ClusterStatusResponse.create(), problems } = state;
@@ -32,7 +32,7 @@ export function leaderlessReport(
   });
   const machines = { titles: ['NAME', 'ROLE', 'STATE', 'LAG', 'ENDPOINT', 'ID'], rows };
   const measured = performanceSections(picture);
-  const lines = screen(
+  const lines = layout(
     [
       // A leader that the members still follow may only be out of reach from here.
       ['CLUSTER', [...(status.leader === 0 ? [healthLine(state)] : []), ...summary(status)]],
@@ -44,7 +44,7 @@ export function leaderlessReport(
       ['RESOURCES', resourceTable(picture)],
       ...measured,
     ],
-    columns,
+    state,
   );
   // Scripts take a leader in the answer for one that has answered.
   const answer = {

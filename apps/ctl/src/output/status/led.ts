@@ -1,5 +1,6 @@
 // The status of a cluster whose leader answers.
 import type { ClusterPicture } from '@understudy/client';
+import { memberArgument } from '@understudy/membership/internal';
 import {
   type ClusterState,
   ClusterStatusResponse,
@@ -10,7 +11,7 @@ import {
 } from '@understudy/protocol';
 import { addressProblems } from '../../member-urls.js';
 import { backupLines } from '../backup-status.js';
-import { commandWord, hexId } from '../byte-text.js';
+import { hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
 import { performanceSections, withPerformance } from './performance.js';
@@ -20,9 +21,9 @@ import {
   endpointOf,
   healthLine,
   inLadderOrder,
+  type Layout,
   nameOf,
   problemLines,
-  screen,
   withNames,
 } from './screen.js';
 
@@ -38,7 +39,7 @@ interface LeaderView {
 const MAX_STANDBYS = 6;
 const MAX_DECISIONS = 3;
 
-export function ledReport(view: LeaderView, columns: number, nowMs: number): Report<ClusterStatusResponse> {
+export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Report<ClusterStatusResponse> {
   const { state, answer } = view;
   const { status = answer, standbys, backup, problems } = state;
   const { members } = status;
@@ -50,7 +51,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
   const recent =
     events.length > 0 ? events : answer.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
   const measured = performanceSections(view.picture);
-  const lines = screen(
+  const lines = layout(
     [
       ['CLUSTER', [plain(healthLine({ ...state, status })), ...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
@@ -63,7 +64,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
       ['RESOURCES', resourceTable(view.picture)],
       ...measured,
     ],
-    columns,
+    state,
   );
   return {
     type: ClusterStatusResponse,
@@ -76,9 +77,12 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
 function summary(status: ClusterStatusResponse): string[] {
   const { members, header, term, voters, answeringVoters, quorum, failureTolerance } = status;
   const leader = members.find(({ isLeader }) => isLeader) ?? { id: status.leader, name: '' };
+  const full = members.filter(
+    ({ role, answers, fault }) => role === 'voter' && !answers && fault === 'disk-full',
+  ).length;
   return [
     `${nameOf(leader)} leads cluster ${hexId(header?.clusterId ?? 0)} in term ${term}, at revision ${header?.revision ?? 0}.`,
-    `${answerCount(answeringVoters, voters)}, and a write needs ${quorum}.`,
+    `${answerCount(answeringVoters, voters)}${full > 0 ? ` (plus ${full} with a full disk)` : ''}, and a write needs ${quorum}.`,
     ...(failureTolerance > 0 && status.linksAgeMs === undefined
       ? ['The links between the voters are unverified.']
       : []),
@@ -176,7 +180,7 @@ function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonl
   const member = members.find(({ id }) => id === memberId);
   if (reason === 'paused') return `${text}; "understudyctl resume" ends the pause`;
   if (reason === 'manual' && member?.answers === true)
-    return `${text}: "understudyctl member promote ${commandWord(member)}"`;
+    return `${text}: "understudyctl member promote ${memberArgument(member, members)}"`;
   return waitMs === 0 ? text : `${text} (in ${age(waitMs)})`;
 }
 

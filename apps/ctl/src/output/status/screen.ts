@@ -1,5 +1,6 @@
 // The layout of `status`: sections under headings, with sentences that wrap and a table without a frame.
 import { shortenLabels } from '@understudy/membership';
+import { hasNamesake } from '@understudy/membership/internal';
 import type { ClusterState, LadderMember } from '@understudy/protocol';
 import { clusterHealth, problemGroups } from '@understudy/protocol/internal';
 import { hexId } from '../byte-text.js';
@@ -13,6 +14,9 @@ const GAP = '  ';
 /** One without content is left out. */
 export type Section = readonly [heading: string, content: readonly string[] | Table];
 
+/** Turns the sections into lines. */
+export type Layout = (sections: readonly Section[], state: ClusterState) => string[];
+
 export function screen(sections: readonly Section[], columns: number): string[] {
   const room = columns - INDENT.length;
   return sections
@@ -23,6 +27,11 @@ export function screen(sections: readonly Section[], columns: number): string[] 
     .filter(({ lines }) => lines.length > 0)
     .flatMap(({ heading, lines }) => ['', heading, ...lines.map((line) => (INDENT + line).trimEnd())])
     .slice(1);
+}
+
+/** Whether the titles and each row take one line. */
+export function fitsWidth(content: Table, columns: number): boolean {
+  return table(content, columns - INDENT.length).length === content.rows.length + 1;
 }
 
 /** The further lines of a sentence are indented. */
@@ -105,11 +114,11 @@ export function age(ms: number): string {
   return `${Math.floor(seconds / size)}${unit}`;
 }
 
-/** Refers to the cluster's current machines by name alone, since the table has their ids. */
+/** Refers to the cluster's current machines by name alone, unless several members have that name. */
 export function withNames(text: string, { status, standbys }: ClusterState): string {
   const members = status?.members ?? [];
   const registered = [...members, ...standbys]
     .filter(({ registration }) => registration !== '')
     .map(({ name, registration }) => ({ name, id: Number.parseInt(registration, 16) }));
-  return shortenLabels(text, [...members, ...registered]);
+  return shortenLabels(text, [...members.filter((member) => !hasNamesake(member, members)), ...registered]);
 }
