@@ -122,7 +122,7 @@ describe('members by understudy.v1', () => {
     const id = member?.id ?? 0;
     await expect(client.call(methods.memberPromote, { id })).rejects.toMatchObject({
       code: 'FAILED_PRECONDITION',
-      message: expect.stringContaining('has not answered'),
+      message: expect.stringContaining('has not started'),
     });
     await expect(client.cluster.memberPromote(id)).rejects.toMatchObject({
       message: 'etcdserver: can only promote a learner member which is in sync with leader',

@@ -47,6 +47,25 @@ function alarmed({ name }: TestMember, alarm: string) {
   });
 }
 
+it.skipIf(!canHang)('disks that are all slow show in the status and in a forecast', { timeout: 240_000 }, async () => {
+  await startOnDisksThatHang(3);
+  const hasWaited = async (member: TestMember) =>
+    Number(/^understudy_disk_sync_seconds (.*)$/m.exec(await text(member, '/metrics'))?.[1]) > 1.2;
+  // Any quick sync ends the finding, so each attempt makes a slow one.
+  const election = await seen('all disks are slow', async () => {
+    await writeFile(hang, join('member', 'wal'));
+    const written = client.put('key', 'value');
+    for (const member of cluster.members) await seen('its sync is late', () => hasWaited(member));
+    await rm(hang);
+    await written;
+    const { steps } = await client.ladder.whatIf({ fail: [(await cluster.leader()).name] });
+    const { problems } = (await client.ladder.picture()).state;
+    const slow = problems?.items.filter(({ code }) => code === 'disk-slow');
+    return slow?.length === 3 && steps.find(({ type }) => type === 'election');
+  });
+  expect(election?.text).toMatch(/waits for .* slow/);
+});
+
 describe.skipIf(!canHang)('a hung disk', { timeout: 240_000 }, () => {
   it('makes the only member unready, which says so, and says when it is over', async () => {
     await startOnDisksThatHang(1);

@@ -10,7 +10,7 @@ import { type Problem, problemOf } from './problem.js';
 export function unstartedProblem(view: ClusterView, policy: Policy, member: MemberView, cause: string): Problem {
   const word = memberArgument(member, view.members);
   const command = member.replaces === 0 ? 'member add' : 'member replace';
-  const start = `Start understudy on its machine, with the environment that "${command}" printed.`;
+  const start = `Start it with the environment that "${command}" printed, or with --join.`;
   const isOverdue = member.track.lookedAtMs - member.addedAtMs >= policy.learnerStallMs;
   if (isOverdue || view.alarms.some(({ alarm, memberId }) => alarm === 'never-started' && memberId === member.id)) {
     const remedy = `${start} If it runs, read its log. To give it up, run "understudyctl member remove ${word}".`;

@@ -1,7 +1,15 @@
 /** The problems that only a leader sees: those of other members, of standbys, and of the cluster version. */
 
 import { namedMember, type Registrar } from '@understudy/cluster/internal';
-import { type ClusterView, type Problem, problemOf, rankProblems, redundancyProblems } from '@understudy/membership';
+import {
+  type ClusterView,
+  type Policy,
+  type Problem,
+  problemOf,
+  rankProblems,
+  redundancyProblems,
+} from '@understudy/membership';
+import { lostProblem, sizeProblems, unstartedProblem } from '@understudy/membership/internal';
 import type { ReplicatedState } from '@understudy/state-machine';
 import { keptDataProblem, localProblems, quotaProblems } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
@@ -15,19 +23,43 @@ export function visibleProblems(
   { executor, version, policy }: Ladder,
   registrar: Registrar,
 ): Problem[] {
-  if (!member.node.isLeader) return localProblems(member);
+  const local = localProblems(member).filter(
+    ({ code, memberId }) => code !== 'unreachable' || !awaitsStart(member.state, memberId),
+  );
+  if (!member.node.isLeader) return local;
   const view = executor.view();
+  const absent = absentMembers(member, view, policy.policy);
+  const isExplained = ({ code, memberId }: Problem): boolean =>
+    code === 'unreachable' && absent.some((problem) => problem.memberId === memberId);
   const problems = rankProblems([
-    ...localProblems(member),
-    ...memberProblems(view, member.state),
+    ...absent,
+    ...[...local, ...memberProblems(view, member.state)].filter((problem) => !isExplained(problem)),
     ...quotaProblems(member),
     ...redundancyProblems(view, policy.policy),
+    ...sizeProblems(view, policy.policy),
     ...standbyProblems(view),
     ...approvalProblems(registrar),
     ...registrar.keptData().map(({ standby, kept }) => keptDataProblem(standby, kept)),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
   ]);
   return withSpareAdvice(problems, view);
+}
+
+/** An initial member has no time at which it was added. */
+function awaitsStart({ members }: ReplicatedState, id: number): boolean {
+  const record = members.get(id);
+  return record?.origin === 'operator' && record.addedAtMs > 0 && record.directoryId === '';
+}
+
+/** Members that do not answer for a known reason, so that the network is not to blame. */
+function absentMembers({ state, peerFaults }: Member, view: ClusterView, policy: Policy): Problem[] {
+  const causes = new Map(peerFaults().map(({ memberId, cause }) => [memberId, cause]));
+  return view.members
+    .filter(({ answers, fault }) => !answers && fault == null)
+    .flatMap((member) => {
+      if (member.lost) return lostProblem(policy, member);
+      return awaitsStart(state, member.id) ? unstartedProblem(view, policy, member, causes.get(member.id) ?? '') : [];
+    });
 }
 
 /** If a spare machine runs but cannot vote, another one with the same setup would not help. */

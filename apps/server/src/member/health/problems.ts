@@ -28,7 +28,7 @@ export function ownProblems(member: Member): Problem[] {
   // A reader needs no vote.
   if (ownFault(member.node) === 'vote-lost' && !member.isReader) problems.push(problemOf('vote-lost', self));
   const syncMs = member.slowSyncMs?.();
-  if (syncMs !== undefined) problems.push(problemOf('disk-slow', self, `a sync takes ${(syncMs / 1000).toFixed(1)} s`));
+  if (syncMs !== undefined) problems.push(problemOf('disk-slow', self, `a sync takes ${(syncMs / 1000).toFixed(1)}s`));
   const shortage = member.isLearner ? member.memory.ownShortage() : null;
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
   if (identity.secondLeader) problems.push(problemOf('second-leader', self, identity.secondLeader.detail));
