@@ -1,5 +1,5 @@
 // The member that an argument means: by its id in hexadecimal, or by its name.
-import type { Client } from '@understudy/client';
+import { type Client, ClientError } from '@understudy/client';
 import { LadderService, type Member } from '@understudy/protocol';
 import { badArgs } from './exit-code.js';
 import { saturate } from './number-argument.js';
@@ -28,14 +28,14 @@ export async function memberIdOf(
   if (id !== undefined && word.length === 16) return id;
   const { members: listed } = await client.cluster.memberList();
   if (id !== undefined && listed.some((member) => member.id === id)) return id;
-  const members = listed.some(({ name }) => name === word) ? listed : await withProvisionalNames(client, listed);
-  const named = members.filter(({ name }) => name === word).map((member) => member.id);
+  const members = await withProvisionalNames(client, listed);
+  const named = members.filter(({ name }) => name === word);
   if (named.length > 1) {
     throw badArgs(
-      `${named.length} members are named ${JSON.stringify(word)}; give the id: ${named.map(hexId).join(', ')}`,
+      `${named.length} members are named ${JSON.stringify(word)}; give the id: ${named.map(idAndUrl).join(', ')}`,
     );
   }
-  const found = named[0] ?? id;
+  const found = named[0]?.id ?? id;
   if (found !== undefined) return found;
   // This only improves the message. The call fails at etcd, and without a leader.
   const standbys = await standbysNamed(client, word).catch(() => []);
@@ -44,12 +44,20 @@ export async function memberIdOf(
 }
 
 /** etcd's list has no name for a member that has not started. The leader knows the one that it was added under. */
-async function withProvisionalNames(client: Client, members: readonly Member[]): Promise<readonly Member[]> {
+export async function withProvisionalNames(client: Client, members: readonly Member[]): Promise<readonly Member[]> {
   if (members.every(({ name }) => name !== '')) return members;
-  // The call fails at etcd, and without a leader.
-  const status = await client.call(LadderService.methods.clusterStatus, {}).catch(() => undefined);
+  const status = await client.call(LadderService.methods.clusterStatus, {}).catch(ignoreUnimplemented);
   const names = new Map(status?.members.map(({ id, name }) => [id, name]));
   return members.map((member) => ({ ...member, name: names.get(member.id) ?? member.name }));
+}
+
+/** For a call that a server with only etcd's methods lacks. */
+export function ignoreUnimplemented(error: unknown): undefined {
+  if (!(error instanceof ClientError) || error.code !== 'UNIMPLEMENTED') throw error;
+}
+
+export function idAndUrl({ id, peerUrls }: Member): string {
+  return `${hexId(id)} at ${peerUrls[0]}`;
 }
 
 /** Undefined if the word cannot be an id. */
@@ -59,7 +67,7 @@ export function parseMemberId(word: string): number | undefined {
 
 function unknownName(word: string, members: readonly Member[]): string {
   const names = members.map(({ name }) => name).filter((name) => name !== '');
-  const unnamed = members.filter(({ name }) => name === '').map(({ id, peerUrls }) => `${hexId(id)} at ${peerUrls[0]}`);
+  const unnamed = members.filter(({ name }) => name === '').map(idAndUrl);
   const text = `no member has the name or id ${JSON.stringify(word)}; there are ${names.sort().join(', ')}`;
   return unnamed.length === 0 ? text : `${text}, and without a name until the first start: ${unnamed.join(', ')}`;
 }

@@ -4,23 +4,27 @@ import {
   AddedRole,
   ClusterService,
   DemoteMemberResponse,
+  etcdErrorName,
   type LadderMember,
   LadderService,
   type MemberAddResponse,
   type MemberPromoteResponse,
+  type MemberRemoveResponse,
   ReplaceMemberResponse,
   type ResponseHeader,
 } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { completeWith } from '../completed-arguments.js';
-import { badArgs } from '../exit-code.js';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { lineWriter } from '../io.js';
 import { memberIdOf, memberWord } from '../member-argument.js';
 import { addressProblems, urlList } from '../member-urls.js';
+import { nameNotes, sizeNotes, startNotes } from '../newcomer-notes.js';
 import { hexId } from '../output/byte-text.js';
 import { joinEnvironment, type Newcomer } from '../output/join-environment.js';
 import { visible } from '../output/visible-text.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
+import { sharedFlagsOf, withheldNotes } from '../shared-flags.js';
 import { successorNamed } from '../standby-argument.js';
 import { commandGroup } from './command-group.js';
 import { CONSISTENCY, type ConsistencyFlag, isSerializable } from './consistency-flag.js';
@@ -85,6 +89,7 @@ function addAdd(group: Command, context: RunContext): void {
   command
     .argument('[words...]')
     .usage('[options] <name>')
+    .hook('preAction', refuseUrlArgument(1))
     .option(...PEER_URLS)
     .option(...CLIENT_URLS)
     .option('--learner', 'add it as a learner: it gets the log and does not vote until it is promoted')
@@ -104,11 +109,14 @@ function addAdd(group: Command, context: RunContext): void {
     const newcomer = newcomerOf(name, flags);
     const role = ROLES[roleWord(flags)];
     await withClient(context, command, async ({ client, printer }) => {
+      // Before the change, which may cost the quorum.
+      const [shared, taken] = await Promise.all([sharedFlagsOf(client), nameNotes(client, name, peerUrls)]);
       const answer = isEtcds(flags)
         ? await client.call(methods.memberAdd, { name, peerUrls, isLearner: role === AddedRole.LEARNER })
         : await addByLadder({ client }, { name, peerUrls, role, promote: flags.promote ?? '', zone: flags.zone ?? '' });
-      printer.memberAdd(name, answer, newcomer.clientUrls);
-      warn(context, startNotes(newcomer, answer));
+      printer.memberAdd(name, answer, newcomer.clientUrls, shared.items);
+      warn(context, [...taken, ...startNotes(newcomer, answer), ...withheldNotes(name, shared)]);
+      warn(context, await sizeNotes(client, answer));
     });
   });
 }
@@ -121,18 +129,6 @@ function newcomerOf(name: string, { clientUrls }: PeerUrlFlags): Newcomer {
     );
   }
   return { name, clientUrls: urlList('client-urls', clientUrls) };
-}
-
-/** What the printed environment cannot provide. */
-function startNotes(newcomer: Newcomer, answer: MemberAddResponse): string[] {
-  const urls = (kind: 'peerUrls' | 'clientUrls'): string[] => answer.members.flatMap((member) => member[kind]);
-  const hasTls = (list: readonly string[]): boolean => list.some((url) => url.startsWith('https:'));
-  const files = [
-    ...(hasTls(urls('peerUrls')) ? ['--peer-cert-file, --peer-key-file, --peer-trusted-ca-file'] : []),
-    ...(hasTls([...urls('clientUrls'), ...(newcomer.clientUrls ?? [])]) ? ['--cert-file, --key-file'] : []),
-  ];
-  const tls = `the cluster uses TLS, so ${newcomer.name} also needs the flags for it, as the others have them: ${files.join(', ')}`;
-  return [...addressProblems(answer.members), ...(files.length > 0 ? [tls] : [])];
 }
 
 function warn({ io }: RunContext, warnings: readonly string[]): void {
@@ -216,6 +212,7 @@ function addReplace(group: Command, context: RunContext): void {
   command
     .argument('[words...]')
     .usage('[options] <name or id> [new name or standby]')
+    .hook('preAction', refuseUrlArgument(2))
     .option(...PEER_URLS)
     .option(...CLIENT_URLS)
     .option('--zone <name>', 'the zone of the new machine');
@@ -227,20 +224,50 @@ function addReplace(group: Command, context: RunContext): void {
     const peerUrls = flags.peerUrls === undefined ? [] : peerUrlList(flags);
     if (peerUrls.length > 0 && name === undefined) throw badArgs('name of the new member not provided');
     const newcomer = name === undefined ? undefined : newcomerOf(name, flags);
-    await withClient(context, command, async ({ client, printer }) => {
-      const id = await memberIdOf(client, word);
-      const standby = name !== undefined && peerUrls.length === 0 ? await successorNamed(client, name) : undefined;
-      const successor = { peerUrls: standby?.peerUrls ?? peerUrls, zone: flags.zone ?? standby?.zone ?? '' };
-      const answer = await client.call(ladder.memberReplace, { id, name: standby?.name ?? name, ...successor });
-      const lines = [done(id, 'is replaced in', answer.header)];
-      if (answer.member !== undefined && newcomer !== undefined && standby === undefined) {
-        const added = { header: answer.header, member: asEtcds(answer.member), members: answer.members.map(asEtcds) };
-        lines.push(done(answer.member.id, 'added to', answer.header), '', ...joinEnvironment(newcomer, added));
-        warn(context, startNotes(newcomer, added));
-      }
-      printer.report({ type: ReplaceMemberResponse, answer, lines, tables: [] });
+    await withClient(context, command, async (scope) => {
+      const id = await memberIdOf(scope.client, word);
+      if (newcomer === undefined || peerUrls.length === 0) await replaceBySpare(scope, id, name, flags.zone);
+      else warn(context, await replaceByNewcomer(scope, { id, peerUrls, zone: flags.zone ?? '' }, newcomer));
     });
   });
+}
+
+async function replaceBySpare(
+  { client, printer }: CommandScope,
+  id: number,
+  name?: string,
+  zone?: string,
+): Promise<void> {
+  const standby = name === undefined ? undefined : await successorNamed(client, name);
+  const successor = { peerUrls: standby?.peerUrls ?? [], zone: zone ?? standby?.zone ?? '' };
+  const answer = await client.call(ladder.memberReplace, { id, name: standby?.name ?? name, ...successor });
+  printer.report({
+    type: ReplaceMemberResponse,
+    answer,
+    lines: [done(id, 'is replaced in', answer.header)],
+    tables: [],
+  });
+}
+
+/** Returns the warnings. */
+async function replaceByNewcomer(
+  { client, printer }: CommandScope,
+  request: { id: number; peerUrls: string[]; zone: string },
+  newcomer: Newcomer,
+): Promise<string[]> {
+  const { name } = newcomer;
+  const [shared, taken] = await Promise.all([sharedFlagsOf(client), nameNotes(client, name, request.peerUrls)]);
+  const answer = await client.call(ladder.memberReplace, { ...request, name });
+  const { header, member, members } = answer;
+  const added = { header, member: member && asEtcds(member), members: members.map(asEtcds) };
+  const lines = [
+    done(request.id, 'is replaced in', header),
+    done(member?.id ?? 0, 'added to', header),
+    '',
+    ...joinEnvironment({ ...newcomer, flags: shared.items }, added),
+  ];
+  printer.report({ type: ReplaceMemberResponse, answer, lines, tables: [] });
+  return [...taken, ...startNotes(newcomer, added), ...withheldNotes(name, shared)];
 }
 
 function done(id: number, what: string, header: ResponseHeader | undefined): string {
@@ -255,9 +282,24 @@ function addRemove(group: Command, context: RunContext): void {
     const word = memberWord(words);
     await withClient(context, command, async ({ client, printer }) => {
       const id = await memberIdOf(client, word);
-      printer.memberRemove(id, await client.call(methods.memberRemove, { id }));
+      printer.memberRemove(id, await remove({ client }, id));
     });
   });
+}
+
+async function remove({ client }: Pick<CommandScope, 'client'>, id: number): Promise<MemberRemoveResponse> {
+  try {
+    return await client.call(methods.memberRemove, { id });
+  } catch (error) {
+    if (!(error instanceof ClientError) || etcdErrorName(error.message) !== 'memberNotEnoughStarted') throw error;
+    // etcd's text covers several reasons, and a preview names the one that applies.
+    const preview = await client.ladder
+      .whatIf({ command: { type: 'remove', machine: hexId(id) } })
+      .catch(() => undefined);
+    if (!preview?.refusal) throw error;
+    const text = `understudy: ${preview.refusal}; first add or start a machine that can replace it`;
+    throw new CtlError(ExitCode.error, text, { cause: error });
+  }
 }
 
 function addUpdate(group: Command, context: RunContext): void {
@@ -265,6 +307,7 @@ function addUpdate(group: Command, context: RunContext): void {
   command
     .argument('[words...]')
     .usage('[options] <name or id>')
+    .hook('preAction', refuseUrlArgument(1))
     .option(...PEER_URLS);
   completeWith(command, 'member');
   command.action(async (words: string[], flags: PeerUrlFlags) => {
@@ -277,6 +320,16 @@ function addUpdate(group: Command, context: RunContext): void {
       warn(context, addressProblems(answer.members));
     });
   });
+}
+
+/** A hook, so that it covers --dry-run too. The first `names` words may be names of the form HOST:PORT. */
+function refuseUrlArgument(names: number): (command: Command) => void {
+  return (command) => {
+    if (command.opts<PeerUrlFlags>().peerUrls !== undefined) return;
+    const url = command.args.find((word, at) => word.includes('://') || (at >= names && /:\d+$/.test(word)));
+    if (url === undefined) return;
+    throw badArgs(`give the peer URL as a flag: --peer-urls=${url.includes('://') ? url : `http://${url}`}`);
+  };
 }
 
 function peerUrlList({ peerUrls }: PeerUrlFlags): string[] {

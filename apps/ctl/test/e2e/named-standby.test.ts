@@ -29,6 +29,17 @@ it.each([
   expect((await run(words)).stderr).toMatch(reason);
 });
 
+it('the status says how to use the standbys', async () => {
+  await expect
+    .poll(async () => (await run('status')).stdout, { timeout: 60_000 })
+    .toMatch(/fit standbys wait.*"understudyctl policy set activeSize=3"/s);
+});
+
+it("member add warns of a standby's name at another address", async () => {
+  expect((await run('member add s1 --reader --peer-urls=http://127.0.0.1:1')).stderr).toContain('taken by the standby');
+  expect((await run('member remove s1')).code).toBe(0);
+});
+
 it('member replace takes the named standby, in a preview too', { timeout: 180_000 }, async () => {
   for (const name of ['s1', 's2']) {
     const { stdout } = await run(`member replace n1 ${name} --dry-run`);

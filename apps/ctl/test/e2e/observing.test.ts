@@ -41,7 +41,7 @@ it('no preview changes anything, and one that would be refused says why', async 
   }
   const refusals: Record<string, string> = {
     'member demote n1': 'n1 is the only voter',
-    [`member promote ${learner}`]: 'has not answered',
+    [`member promote ${learner}`]: 'has not started',
     'leave n1': 'nobody can take its place',
     'standby approve n1': 'n1 is a member, not a standby',
     'policy set activeSize=99': 'activeSize',

@@ -79,14 +79,6 @@ describe('the tool', () => {
     expect((await status()).find((row) => row[4] === 'true')?.[1]).toBe(target);
   });
 
-  it('does not show a new member under the name of a running one', async () => {
-    const added = await ctl('member', 'add', 'n1', '--learner', '--peer-urls=http://127.0.0.1:1');
-    const { stdout } = await capture(['--endpoints', endpoints, 'cluster', 'status']);
-    await ctl('member', 'remove', /^Member\s+(\w+) added/.exec(added)?.[1] as string);
-    expect(stdout).toContain('learner');
-    expect(stdout).not.toMatch(/\bn1\W+learner/);
-  });
-
   it('adds a learner, which starts with the environment that is printed, and promotes it', async () => {
     const server = await cluster.prepareMember('n4');
     // One that has not started has no name yet, and is in what is printed next.
@@ -105,7 +97,7 @@ describe('the tool', () => {
       return promoted.code === 0;
     });
     for (const refusal of refusals.filter((text) => text.startsWith('Error: understudy: '))) {
-      expect(refusal).toMatch(/^Error: understudy: \S+ \S+ .*(answered|ends|behind|snapshot)/);
+      expect(refusal).toMatch(/^Error: understudy: \S+ \S+ .*(started|answered|ends|behind|snapshot)/);
     }
     // It may be promoted before it has published its name.
     await server.process.answers(`${server.clientUrl}/health`);

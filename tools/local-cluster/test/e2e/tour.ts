@@ -16,6 +16,7 @@ const CTL = join(ROOT, 'apps/ctl/bin/understudyctl.js');
 const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
 const section = readme.split(/^## /m).find((text) => text.startsWith('Quick tour\n')) ?? '';
 const BLOCKS = [...section.matchAll(/```sh\n([^`]*)```/g)].map(([, block]) => block as string);
+const [ADD = '', PROMOTE = ''] = readme.match(/^npx ctl member .*$/gm) ?? [];
 
 /** Takes the tour so many times, on the same data. */
 export async function takeTour(times: number): Promise<void> {
@@ -74,8 +75,16 @@ class Tour {
     expect(killed).toHaveLength(2);
     expect(printed[0]).toMatch(/^OK\nhello\nworld\nCLUSTER\n/);
     expect(printed.at(-1)).toMatch(/^hello\nworld\n.*"value":"d29ybGQ="/s);
+    await this.addLearner();
     await this.restart(killed[0] as string);
     expect(this.output).not.toMatch(/0{16}|"level"/);
+  }
+
+  /** The two commands at the top of the README. */
+  private async addLearner(): Promise<void> {
+    expect(await this.type(`exec 2>&1; ${ADD.replace(/:\d+/, ':1')}`)).not.toContain('Warning');
+    await expect(this.type(PROMOTE)).rejects.toThrow('has not started');
+    await this.type(PROMOTE.replace('promote', 'remove'));
   }
 
   /** By the command that the first terminal has for it. */
