@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 
 const example = fileURLToPath(new URL('../examples/two-members.ts', import.meta.url));
 
@@ -19,19 +19,15 @@ test('the example of the README does what the README says', async () => {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let printed = '';
-  try {
-    child.stdout.on('data', (chunk: Buffer) => {
-      printed += chunk.toString();
-    });
-    while (printed.split('\n').length <= 4) await once(child.stdout, 'data');
-    expect(printed.trim().split('\n').sort()).toEqual([
-      '1 received from 2: hello on bulk (bulk)',
-      '1 received from 2: hello on control (control)',
-      '2 received from 1: hello on bulk (bulk)',
-      '2 received from 1: hello on control (control)',
-    ]);
-  } finally {
-    child.kill('SIGKILL');
-    await once(child, 'exit');
-  }
+  onTestFinished(() => void child.kill('SIGKILL'));
+  child.stdout.on('data', (chunk: Buffer) => {
+    printed += chunk.toString();
+  });
+  expect(await once(child, 'close')).toEqual([0, null]);
+  expect(printed.split('\n').slice(0, 4).sort()).toEqual([
+    '1 received from 2: hello on bulk (bulk)',
+    '1 received from 2: hello on control (control)',
+    '2 received from 1: hello on bulk (bulk)',
+    '2 received from 1: hello on control (control)',
+  ]);
 });
