@@ -1,7 +1,7 @@
 // Says why an endpoint took no WebSocket. The usual causes look alike to the system: the wrong scheme, a refused client
 // certificate, and a proxy that passes only gRPC.
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
+import { type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:tls';
 import type { Endpoint } from '../connections/endpoint.js';
 
@@ -51,7 +51,9 @@ export async function explainFailure(
     const hint = /certificate|unknown ca/.test(alert) ? "; check the client's certificate" : '';
     return because(`${name} refused the TLS connection: ${alert}${hint}`);
   }
-  if (secure && /wrong version number|packet length too long/.test(error.message)) {
+  // A plain port answers a TLS handshake with text, or closes the connection.
+  const gotText = /wrong version number|packet length too long/.test(error.message);
+  if (secure && (gotText || (code === 'ECONNRESET' && (await answersPlainly(endpoint, signal))))) {
     return because(`${name} does not serve TLS; write it with ${schemeOf(endpoint)}://`);
   }
   if (hasCertificate && (code === 'ECONNRESET' || code === 'EPIPE')) {
@@ -70,6 +72,22 @@ function schemeOf({ socketPath }: Endpoint): string {
 
 function servesTls(endpoint: Endpoint): string {
   return `${endpoint.name} serves TLS; write it with ${schemeOf(endpoint)}s://`;
+}
+
+/** The request has no credentials. Some TLS servers answer it too, with status 400. */
+async function answersPlainly({ url, socketPath }: Endpoint, signal: AbortSignal): Promise<boolean> {
+  const { hostname, port } = new URL(socketPath === undefined ? url : 'wss://localhost');
+  const probe = request(`http://${hostname}:${port || 443}/version`, { socketPath, agent: false }).end();
+  const timer = setTimeout(() => probe.destroy(new Error('no answer')), PROBE_TIMEOUT_MS);
+  try {
+    const [response] = await once(probe, 'response', { signal });
+    return response.statusCode !== 400;
+  } catch {
+    return false;
+  } finally {
+    clearTimeout(timer);
+    probe.on('error', () => {}).destroy();
+  }
 }
 
 /** Nothing is sent after the handshake, so the certificate need not be checked. */
