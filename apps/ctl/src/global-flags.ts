@@ -2,16 +2,17 @@
 // the environment is read: UNDERSTUDYCTL_<FLAG>, then ETCDCTL_<FLAG>, so that a shell set up for etcdctl works
 // unchanged.
 import { Client, type ClientOptions, type Credentials, EtcdGateway, type TlsOptions } from '@understudy/client';
-import { parseDuration } from '@understudy/membership';
+import { parseLongDuration } from '@understudy/membership';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import { type Command, Option } from 'commander';
 import { discoverEndpoints, withScheme } from './client-endpoints.js';
 import { badArgs, CtlError, ExitCode } from './exit-code.js';
 import { type Io, lineWriter } from './io.js';
-import { integerFlag } from './number-argument.js';
+import { sizeFlag } from './number-argument.js';
 import { createPrinter, FORMATS } from './output/formats.js';
 import type { Printer } from './output/printer.js';
 import { askPassword } from './password.js';
+import { checkedPath } from './path-argument.js';
 
 interface RawFlags {
   endpoints?: string[];
@@ -112,7 +113,7 @@ export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlag
   };
   const given = flags.endpoints ?? endpointList(text('endpoints', undefined, DEFAULT_ENDPOINT), undefined);
   const token = text('auth-jwt-token', flags.authJwtToken, '').trim();
-  const maxRequestBytes = integerFlag('max-request-bytes')(text('max-request-bytes', flags.maxRequestBytes, '0'));
+  const maxRequestBytes = sizeFlag('max-request-bytes', text('max-request-bytes', flags.maxRequestBytes, '0'));
   if (maxRequestBytes < 0) throw badArgs(`--max-request-bytes is ${maxRequestBytes}; it cannot be negative`);
   const [user = '', ...rest] = (token === '' ? text('user', flags.user, '') : '').split(':');
   const secured = ['cacert', 'cert', 'key'].some((name) => text(name, flags[name as 'cert'], '') !== '');
@@ -135,9 +136,9 @@ export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlag
       insecure: on('insecure-discovery', flags.insecureDiscovery),
     },
     tls: {
-      cacert: text('cacert', flags.cacert, ''),
-      cert: text('cert', flags.cert, ''),
-      key: text('key', flags.key, ''),
+      cacert: checkedPath('--cacert', text('cacert', flags.cacert, '')),
+      cert: checkedPath('--cert', text('cert', flags.cert, '')),
+      key: checkedPath('--key', text('key', flags.key, '')),
       insecure: flag('insecure-skip-tls-verify', flags.insecureSkipTlsVerify),
     },
     user,
@@ -187,7 +188,7 @@ export function fromEnvironment(env: Io['env'], flag: string): string | undefine
 }
 
 function durationFlag(flag: string, text: string): number {
-  const ms = parseDuration(text);
+  const ms = parseLongDuration(text);
   if (ms === undefined) {
     throw new CtlError(ExitCode.error, `--${flag}: ${JSON.stringify(text)} is not a duration; write 500ms, 5s or 30m`);
   }

@@ -1,4 +1,6 @@
-// Parses ids and numbers in arguments: hexadecimal ids and decimal numbers.
+// Parses ids and numbers in arguments: hexadecimal ids, decimal numbers, sizes and TTLs.
+import { parseLongDuration } from '@understudy/membership';
+import { parseSize } from '@understudy/protocol/internal';
 import { badArgs, CtlError, ExitCode } from './exit-code.js';
 
 const MAX_INT64 = (1n << 63n) - 1n;
@@ -49,4 +51,19 @@ export function atLeast(least: number, flag: string): (text: string) => number {
     if (value < least) throw badArgs(`--${flag} is ${value}; it must be at least ${least}`);
     return value;
   };
+}
+
+/** Parses a number of bytes, or a size with a unit. */
+export function sizeFlag(flag: string, text: string): number {
+  const plain = parseInt64(text, 10);
+  const bytes = plain.ok ? saturate(plain.value) : parseSize(text);
+  if (bytes !== null) return bytes;
+  const forms = 'a whole number of bytes, nor a size such as 500kB or 8MiB';
+  throw new CtlError(ExitCode.error, `--${flag}: ${JSON.stringify(text)} is not ${forms}`);
+}
+
+/** Rewrites a duration such as `5m` as whole seconds, rounded up. Any other text stays as it is. */
+export function inSeconds(text: string): string {
+  const ms = parseLongDuration(text);
+  return ms === undefined ? text : String(Math.ceil(ms / 1000));
 }

@@ -35,6 +35,7 @@ import { addGlobalFlags } from './global-flags.js';
 import { goStyleArguments } from './go-style-arguments.js';
 import { addHelpCommand, type CommandPath, commandAt, configureHelp } from './help.js';
 import { type Io, lineWriter } from './io.js';
+import { checkPaths } from './path-argument.js';
 import type { RunContext } from './run-context.js';
 import { unknownCommand, unknownFlag } from './suggestions.js';
 import { versionText } from './version.js';
@@ -83,6 +84,7 @@ export function buildProgram(context: RunContext): Command {
   addVersionCommand(program, context);
   addPreviews(program, context);
   addHelpCommand(program);
+  program.hook('preAction', (_, command) => checkPaths(command));
   program
     .argument('[words...]')
     .usage('<command> [options]')

@@ -2,7 +2,7 @@
 import { type Client, ClientError } from '@understudy/client';
 import { etcdErrorName } from '@understudy/protocol';
 import type { Command } from 'commander';
-import { CtlError, ExitCode } from './exit-code.js';
+import { CtlError, describeError, ExitCode, exitCodeOf } from './exit-code.js';
 import { clientFor, type GlobalFlags, prepareFlags, printerFor, resolveGlobalFlags } from './global-flags.js';
 import type { Io } from './io.js';
 import type { Printer } from './output/printer.js';
@@ -26,6 +26,8 @@ export interface ScopeOptions {
   readonly valueOnly?: boolean;
   /** An interrupt does not close the client: the command ends by itself, and may have something to release. */
   readonly keepOpen?: boolean;
+  /** The command has a second client, so a failed connection need not be to one of `--endpoints`. */
+  readonly hasSecondClient?: boolean;
 }
 
 /** Runs a command's body with its client, and closes it. */
@@ -33,7 +35,7 @@ export async function withClient(
   context: RunContext,
   command: Command,
   body: (scope: CommandScope) => Promise<void>,
-  { valueOnly = false, keepOpen = false }: ScopeOptions = {},
+  { valueOnly = false, keepOpen = false, hasSecondClient = false }: ScopeOptions = {},
 ): Promise<void> {
   const resolved = resolveGlobalFlags(command, context.io.env);
   const printer = printerFor(resolved, context.io, valueOnly);
@@ -46,11 +48,22 @@ export async function withClient(
   try {
     await body({ flags, printer, client });
   } catch (error) {
+    if (!hasSecondClient && neverConnected(error)) throw namingEndpoints(error, flags.endpoints);
     throw await explained(error, client, context.io);
   } finally {
     interrupted.removeEventListener('abort', interrupt);
     await client.close();
   }
+}
+
+function neverConnected(error: unknown): boolean {
+  if (error instanceof CtlError) return neverConnected(error.cause);
+  return error instanceof ClientError && error.waitedFor === 'connection';
+}
+
+function namingEndpoints(error: unknown, endpoints: readonly string[]): CtlError {
+  const advice = `check that a server runs, and --endpoints (now ${endpoints.join()})`;
+  return new CtlError(exitCodeOf(error), `${describeError(error)}; ${advice}`, { cause: error });
 }
 
 const DIAGNOSIS_MS = 500;

@@ -128,8 +128,8 @@ describe('txn', () => {
   });
 
   it.each([
-    ['', [], 3, 'EOF'],
-    ['mod("k") > "0"\n\nget k\n', [], 3, 'EOF'],
+    ['', [], 3, 'EOF (an empty line must follow the comparisons; nothing was run)'],
+    ['mod("k") > "0"\n\nget k\n', [], 3, 'EOF (an empty line must follow the success requests; nothing was run)'],
     ['foo\n', [], 3, 'malformed comparison: foo'],
     ['', ['x'], 128, 'txn command does not accept argument'],
   ])('%j is refused', async (stdin, args, code, message) => {

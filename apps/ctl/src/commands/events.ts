@@ -1,6 +1,6 @@
 // events: the last decisions, elections, alarms and commands of the cluster, and with --follow each new one.
 import type { ClusterPicture } from '@understudy/client';
-import { parseDuration } from '@understudy/membership';
+import { parseLongDuration } from '@understudy/membership';
 import type { ClusterEvent } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { badArgs } from '../exit-code.js';
@@ -58,7 +58,7 @@ function filterOf({ kind, since }: EventFlags): (event: ClusterEvent, picture: C
   const kinds = kind?.split(',').map((word) => word.trim());
   const unknown = kinds?.find((word) => !KINDS.includes(word));
   if (unknown !== undefined) throw badArgs(`--kind: ${JSON.stringify(unknown)} is none of ${KINDS.join(', ')}`);
-  const sinceMs = since === undefined ? Number.POSITIVE_INFINITY : parseDuration(since);
+  const sinceMs = since === undefined ? Number.POSITIVE_INFINITY : parseLongDuration(since);
   if (sinceMs === undefined) throw badArgs(`--since: ${JSON.stringify(since)} is not a duration; write 90s or 15m`);
   let fromMs: number | undefined;
   return (event, { state }) => {

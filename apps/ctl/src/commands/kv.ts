@@ -55,7 +55,7 @@ function addGet(program: Command, context: RunContext): void {
       command,
       async ({ client, printer, flags: { writeOut } }) => {
         if (valueOnly && writeOut !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
-        printer.get(await client.call(methods.range, request));
+        printer.get(await client.call(methods.range, request), request);
       },
       { valueOnly },
     );

@@ -3,7 +3,7 @@ import type { ClientError, LeaseKeeper } from '@understudy/client';
 import type { Command } from 'commander';
 import { badArgs, CtlError, describeError, ExitCode } from '../exit-code.js';
 import { lineWriter } from '../io.js';
-import { parseInt64, saturate } from '../number-argument.js';
+import { inSeconds, parseInt64, saturate } from '../number-argument.js';
 import { leaseHex } from '../output/byte-text.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 import { commandGroup } from './command-group.js';
@@ -29,12 +29,12 @@ function leaseId(words: readonly string[], command: string): bigint {
 }
 
 function addGrant(group: Command, context: RunContext): void {
-  const command = group.command('grant').description('grant a lease with a TTL in seconds');
+  const command = group.command('grant').description('grant a lease with a TTL in seconds, or such as 5m');
   command.argument('[words...]').usage('[options] <ttl>');
   command.action(async (words: string[]) => {
     const [word] = words;
     if (word === undefined || words.length > 1) throw badArgs('lease grant command needs TTL argument');
-    const ttl = parseInt64(word, 10);
+    const ttl = parseInt64(inSeconds(word), 10);
     if (!ttl.ok) throw badArgs(`bad TTL (${ttl.reason})`);
     await withClient(context, command, async ({ client, printer }) => {
       const answer = await client.lease.grant(saturate(ttl.value)).catch(wrap('failed to grant lease'));

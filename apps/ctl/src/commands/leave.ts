@@ -1,6 +1,6 @@
 // The command `leave`: a member hands over leadership and vote, and its process ends.
 import { ClientError } from '@understudy/client';
-import { parseDuration } from '@understudy/membership';
+import { parseLongDuration } from '@understudy/membership';
 import { LeaveResponse } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { completeWith } from '../completed-arguments.js';
@@ -42,7 +42,7 @@ export function addLeaveCommand(program: Command, context: RunContext): void {
 }
 
 export function leaveWaitMs(wait: string): number {
-  const waitMs = Math.ceil(parseDuration(wait) ?? 0);
+  const waitMs = Math.ceil(parseLongDuration(wait) ?? 0);
   if (waitMs >= 1 && waitMs <= MAX_WAIT_MS) return waitMs;
   throw badArgs(`--wait: ${JSON.stringify(wait)} is not a duration from 1ms to 24h; write 30s or 5m`);
 }

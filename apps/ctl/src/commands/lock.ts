@@ -5,7 +5,7 @@ import type { Leadership, Lock } from '@understudy/client';
 import { KVService, RangeRequest } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
-import { integerFlag } from '../number-argument.js';
+import { inSeconds, integerFlag } from '../number-argument.js';
 import { passOutput } from '../program-output.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 
@@ -16,7 +16,12 @@ export function addLockCommands(program: Command, context: RunContext): void {
   lock
     .argument('[words...]')
     .usage('[options] <name> [program arguments...]')
-    .option('--ttl <seconds>', 'how long the lock outlives a crash of this tool', integerFlag('ttl'), DEFAULT_TTL)
+    .option(
+      '--ttl <seconds>',
+      'how long the lock outlives a crash of this tool',
+      (text) => integerFlag('ttl')(inSeconds(text)),
+      DEFAULT_TTL,
+    )
     .addHelpText(
       'after',
       `

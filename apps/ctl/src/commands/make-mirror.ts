@@ -71,7 +71,7 @@ export function addMirrorCommand(program: Command, context: RunContext): void {
           await target.close();
         }
       },
-      { keepOpen: true },
+      { keepOpen: true, hasSecondClient: true },
     );
   });
 }

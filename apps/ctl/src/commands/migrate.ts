@@ -1,6 +1,6 @@
 // migrate, with status, cutover and abort: the migration from a running etcd.
 import { type Client, ClientError } from '@understudy/client';
-import { parseDuration } from '@understudy/membership';
+import { parseLongDuration } from '@understudy/membership';
 import { etcdErrorName, MigrationStatusResponse } from '@understudy/protocol';
 import { type Command, Option } from 'commander';
 import { endpointUrl } from '../client-endpoints.js';
@@ -109,7 +109,7 @@ export function addMigrateCommands(program: Command, context: RunContext): void 
 
 function cutoverOptions(flags: CutoverFlags): CutoverOptions {
   const { assumeStopped = '', downFor = DOWN_FOR, stopCommand, etcdStopped, dryRun } = flags;
-  const downForMs = parseDuration(downFor) ?? 0;
+  const downForMs = parseLongDuration(downFor) ?? 0;
   if (!(downForMs >= 1000)) throw badArgs('--down-for takes a duration of at least 1s, such as 30s or 2m');
   // An empty command would succeed, and so confirm the stop.
   if (stopCommand?.trim() === '') throw badArgs('--stop-command is empty');

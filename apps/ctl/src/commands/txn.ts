@@ -28,7 +28,7 @@ export function addTxnCommand(program: Command, context: RunContext): void {
     const { maxRequestBytes } = resolveGlobalFlags(command, context.io.env);
     const request = await readTransaction(context.io, flags.interactive ?? false, maxRequestBytes);
     await withClient(context, command, async ({ client, printer }) => {
-      printer.txn(await client.call(KVService.methods.txn, request));
+      printer.txn(await client.call(KVService.methods.txn, request), request);
     });
   });
 }
@@ -46,23 +46,24 @@ comparisons, requests if all of them hold, requests if one does not.
 async function readTransaction(io: Io, interactive: boolean, maxBytes: number): Promise<TxnRequest> {
   const prompt = interactive ? lineWriter(io.stdout) : () => {};
   const lines = readLines(io, { bytes: maxBytes, of: 'request' });
-  const section = async <T>(title: string, parse: (line: string) => T, isLast = false): Promise<T[]> => {
+  const section = async <T>(title: string, parse: (line: string) => T, unfinished?: string): Promise<T[]> => {
     prompt(title);
     const items: T[] = [];
     for (;;) {
       const next = await lines.next();
       // Editors omit the end of the last line, and the empty line with it.
-      if (next.done === true && isLast) return items;
-      if (next.done === true) throw new CtlError(ExitCode.invalidInput, 'EOF');
+      if (next.done === true && unfinished === undefined) return items;
+      if (next.done === true)
+        throw new CtlError(ExitCode.invalidInput, `EOF (an empty line must follow the ${unfinished}; nothing was run)`);
       const line = next.value.trim();
       if (line === '') return items;
       items.push(parse(line));
     }
   };
   try {
-    const compare = await section('compares:', parseComparison);
-    const success = await section('success requests (get, put, del):', parseOperation);
-    const failure = await section('failure requests (get, put, del):', parseOperation, true);
+    const compare = await section('compares:', parseComparison, 'comparisons');
+    const success = await section('success requests (get, put, del):', parseOperation, 'success requests');
+    const failure = await section('failure requests (get, put, del):', parseOperation);
     return { compare, success, failure };
   } finally {
     // A pipe that stays open would keep the process running.

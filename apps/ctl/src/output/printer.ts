@@ -17,9 +17,11 @@ import type {
   MoveLeaderResponse,
   PolicyField,
   PutResponse,
+  RangeRequest,
   RangeResponse,
   ResponseHeader,
   StatusResponse,
+  TxnRequest,
   TxnResponse,
 } from '@understudy/protocol';
 
@@ -65,10 +67,10 @@ export interface SnapshotSummary {
 }
 
 export interface Printer {
-  get(answer: RangeResponse): void;
+  get(answer: RangeResponse, request?: RangeRequest): void;
   put(answer: PutResponse): void;
   del(answer: DeleteRangeResponse): void;
-  txn(answer: TxnResponse): void;
+  txn(answer: TxnResponse, request?: TxnRequest): void;
   watch(answer: WatchPrint): void;
   compaction(revision: number, answer: CompactionResponse): void;
   leaseGrant(answer: LeaseGrantResponse): void;

@@ -1,5 +1,5 @@
 // The format for people and shell scripts, and the default.
-import type { KeyValue, ResponseHeader, ResponseOp } from '@understudy/protocol';
+import type { KeyValue, RequestOp, ResponseHeader, ResponseOp } from '@understudy/protocol';
 import { EventType } from '@understudy/protocol';
 import { formatDuration } from '../go-duration.js';
 import { hexEscaped, hexId, leaseHex } from './byte-text.js';
@@ -22,9 +22,9 @@ export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: Si
     if (!valueOnly) bytes(kv.key);
     bytes(kv.value);
   };
-  const operation = (op: ResponseOp): void => {
+  const operation = (op: ResponseOp, request: RequestOp | undefined): void => {
     if (op.responsePut !== undefined) printer.put(op.responsePut);
-    else if (op.responseRange !== undefined) printer.get(op.responseRange);
+    else if (op.responseRange !== undefined) printer.get(op.responseRange, request?.requestRange);
     else if (op.responseDeleteRange !== undefined) printer.del(op.responseDeleteRange);
     else if (op.responseTxn !== undefined) printer.txn(op.responseTxn);
   };
@@ -32,7 +32,8 @@ export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: Si
     line(`Member ${hexId(id)} ${done} cluster ${hexId(header?.clusterId ?? 0)}`);
   };
   const printer: Printer = {
-    get(answer) {
+    get(answer, request) {
+      if (request?.countOnly) line(String(answer.count));
       for (const kv of answer.kvs) pair(kv, options.valueOnly);
     },
     put(answer) {
@@ -43,11 +44,12 @@ export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: Si
       line(String(answer.deleted));
       for (const kv of answer.prevKvs) pair(kv);
     },
-    txn(answer) {
+    txn(answer, request) {
+      const requests = answer.succeeded ? request?.success : request?.failure;
       line(answer.succeeded ? 'SUCCESS' : 'FAILURE');
-      for (const op of answer.responses) {
+      for (const [at, op] of answer.responses.entries()) {
         line('');
-        operation(op);
+        operation(op, requests?.[at]);
       }
     },
     watch(answer) {

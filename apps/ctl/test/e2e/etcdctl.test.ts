@@ -38,10 +38,11 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('the same line prints the same in etcd
     return runProgram('etcdctl', [`--endpoints=${bridge.etcd}`, ...args], { ETCDCTL_API: '3' }, stdin);
   }
 
-  // What is different by nature: addresses, ids that saturate, times, and the names of environment variables.
+  // What is different by nature: addresses, ids that saturate, times, and our explanation of an EOF.
   function normal(text: string): string {
     return text
       .replace(/^\{"level".*\n/gm, '')
+      .replace(/(?<=^Error: EOF) \(an empty line .*/, '')
       .replaceAll(bridge.etcd, 'HOST')
       .replaceAll(bridge.bridge, 'HOST')
       .replace(/9007199254740991|\d{17,20}/g, 'ID')

@@ -114,7 +114,7 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
       else operator.installed.set(n, former);
       await operator.server(n).stop();
       await operator.follow(START_VOTERS, [n]);
-      await operator.sees(n, /^ok\n/, check);
+      await operator.sees(n, /^ok\n/, check.replace('10.0.0.1', `10.0.0.${n}`));
       await operator.run(n, `ctl put count/${operator.server(n).pid} x`);
     }
     for (const n of [1, 2, 3]) operator.installed.set(n, former);
