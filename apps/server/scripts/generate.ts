@@ -21,14 +21,16 @@ const WRITTEN_DEFAULT = / \(default: (.*)\)$/;
 const OTHERS = `
 ## Other flags of etcd
 
-Only values that match what the server already does are accepted. The last column says why others are refused.
+Only values that match what the server already does are accepted. The last column says why others are refused, or why
+the flag has no effect.
 
-| flag | accepted | otherwise |
+| flag | accepted | reason |
 |---|---|---|
 `;
 
 const { check } = parseArgs({ options: { check: { type: 'boolean' } } }).values;
 updateSection(PAGE, 'flags', flagTables());
+updateSection(PAGE, 'shared flags', sharedLists());
 updateSection(MONITORING, 'conditions', `\n${conditionsTable()}`);
 update(OPTIONS, optionsSource());
 update(SETTINGS, settingsSource());
@@ -52,6 +54,12 @@ function updateSection(path: string, name: string, content: string): void {
 
 function flagTables(): string {
   return `${FLAG_GROUPS.map(section).join('')}${OTHERS}${OTHER_ETCD_FLAGS.map(otherRow).join('')}`;
+}
+
+function sharedLists(): string {
+  const names = (kind: Flag['shared']): string =>
+    FLAGS.flatMap(({ name, shared }) => (shared === kind ? `\`--${name}\`` : [])).join(', ');
+  return `\n- Printed with their values: ${names('value')}.\n- Only named, in a warning, since they involve secrets or files: ${names('name')}.\n`;
 }
 
 function optionsSource(): string {

@@ -90,7 +90,7 @@ it.each(['1.5', '1e-3', '1__0', '_1', '0x', '8G', '1,000', 'Infinity'])('%s is n
   expect(() => resolved(`--quota-backend-bytes=${text}`)).toThrow('is not a whole number');
 });
 
-it.each(['90s', '1.5m', '0.5h', '.5s', '1s1m', '+2s', '1500000us', '1d', '-1s', '1 s'])(
+it.each(['90s', '1.5m', '0.5h', '.5s', '1s1m', '+2s', '1500000us', '0.001d', '1y', '-1s', '1 s'])(
   'flags and the policy agree about the duration %s',
   (text) => {
     const outcome = (read: () => unknown): unknown => {

@@ -26,8 +26,6 @@ const PEER_TLS: Readonly<Record<string, string>> = {
   'allowed-hostname': 'cert-allowed-hostname',
 };
 
-/** More words for booleans, which etcd's YAML parser accepts. */
-const YAML_BOOLEANS: Readonly<Record<string, string>> = { yes: 'true', on: 'true', no: 'false', off: 'false' };
 /** In etcd's files durations are whole nanoseconds. No duration of ours is as short as this number would be then. */
 const MIN_NANOSECONDS = 1_000_000;
 
@@ -60,8 +58,13 @@ export function addFromFile(file: string, given: Map<string, FlagValue>): readon
 }
 
 function asOnCommandLine({ kind, value }: Flag, text: string): string {
-  if (kind === 'boolean') return YAML_BOOLEANS[text.toLowerCase()] ?? text;
+  if (kind === 'boolean') return plainBoolean(text);
   return value === 'duration' ? withUnit(text) : text;
+}
+
+/** etcd's YAML parser accepts more words for booleans. Any other text stays as it is. */
+function plainBoolean(text: string): string {
+  return text.replace(/^(true|yes|on)$/i, 'true').replace(/^(false|no|off)$/i, 'false');
 }
 
 function withUnit(text: string): string {
@@ -95,11 +98,23 @@ function addSection(file: string, path: string, content: object, values: Map<str
   const flagFor = SECTIONS[path] ?? ((key: string) => key);
   for (const [key, value] of Object.entries(content)) {
     const inner = path === '' ? key : `${path}.${key}`;
-    if (!Object.hasOwn(SECTIONS, inner)) values.set(flagFor(key), textOf(file, inner, value));
+    if (flagOf(inner)?.kind === 'policy') values.set(inner, settingsIn(file, inner, value).join(' '));
+    else if (!Object.hasOwn(SECTIONS, inner)) values.set(flagFor(key), textOf(file, inner, value));
     else if (value === null || value === undefined) continue;
     else if (typeof value === 'object' && !Array.isArray(value)) addSection(file, inner, value, values);
     else throw ConfigError.forFlag('config-file', `${file}: ${inner} must be a section, with keys of its own`);
   }
+}
+
+/** The words `name=value` of a text, a map, or a list of either. As for flags, an empty value means the default. */
+function settingsIn(file: string, key: string, value: unknown): string[] {
+  return [value].flat().flatMap((item) => {
+    if (typeof item !== 'object' || item === null || Array.isArray(item)) return textOf(file, key, item);
+    return Object.entries(item).flatMap(([name, setting]) => {
+      const text = textOf(file, `${key}.${name}`, setting);
+      return text === '' ? [] : `${name}=${plainBoolean(text)}`;
+    });
+  });
 }
 
 function textOf(file: string, key: string, value: unknown): string {

@@ -1,7 +1,7 @@
 /** Durations in flags. Some flags also take a number without a unit. */
-import { parseDuration } from '@understudy/membership';
+import { parseLongDuration } from '@understudy/membership';
 
 /** Milliseconds; null if `text` is not a duration. A number without a unit is multiplied by `bareUnitMs`. */
 export function parseDurationMs(text: string, bareUnitMs: number): number | null {
-  return /^\d+$/.test(text) ? Number(text) * bareUnitMs : (parseDuration(text) ?? null);
+  return /^\d+$/.test(text) ? Number(text) * bareUnitMs : (parseLongDuration(text) ?? null);
 }

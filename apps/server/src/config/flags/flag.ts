@@ -1,6 +1,8 @@
 /** A row of the flag table. Parsing, validation, defaults, help, types and docs/configuration.md are all derived from it. */
+import { existsSync } from 'node:fs';
 import { ConfigError } from '@understudy/data-dir';
-import { formatDuration, parseDuration } from '@understudy/membership';
+import { formatDuration, parseLongDuration } from '@understudy/membership';
+import { parseSize, whyUnexpanded } from '@understudy/protocol/internal';
 import { Option } from 'commander';
 
 /**
@@ -16,7 +18,10 @@ export type FlagValue = string | number | boolean;
 export interface Flag {
   readonly name: string;
   readonly kind: FlagKind;
-  /** The placeholder in the help. `ms`, `duration`, `seconds` and `years` also add the unit to the option's name. */
+  /**
+   * The placeholder in the help. `ms`, `duration`, `seconds` and `years` also add the unit to the option's name. `bytes`
+   * and `seconds` may be written with a unit. Those in `PATHS` are checked as paths.
+   */
   readonly value: string;
   /** A default that depends on other flags is described at the end, as "(default: ...)". */
   readonly help: string;
@@ -58,6 +63,8 @@ export interface FlagGroup {
   readonly heading: string;
   readonly flags: readonly Flag[];
 }
+
+const PATHS: ReadonlySet<string> = new Set(['file', 'directory', 'path', 'outputs']);
 
 /** The booleans that Go accepts. */
 const TRUE: ReadonlySet<string> = new Set(['true', 'True', 'TRUE', 't', 'T', '1']);
@@ -122,19 +129,36 @@ export function parseValue(flag: Flag, text: string): FlagValue {
     }
     case 'count':
     case 'integer': {
-      const value = parseInteger(text);
-      if (value !== null && (value >= 0 || flag.kind === 'integer')) return value;
-      throw ConfigError.forFlag(flag.name, `"${text}" is ${value === null ? 'not a whole number' : 'negative'}`);
+      const value = parseInteger(text) ?? parseWithUnit(flag, text);
+      if (value < 0 && flag.kind === 'count') throw ConfigError.forFlag(flag.name, `"${text}" is negative`);
+      return value;
     }
     case 'milliseconds':
     case 'duration': {
       const bare = parseInteger(text);
-      const ms = bare === 0 || (bare !== null && flag.kind === 'milliseconds') ? bare : parseDuration(text);
+      const ms = bare === 0 || (bare !== null && flag.kind === 'milliseconds') ? bare : parseLongDuration(text);
       if (ms === undefined || ms < 0)
         throw ConfigError.forFlag(flag.name, `"${text}" is not a duration; write 500ms, 5s or 30m`);
       return ms;
     }
     default:
+      if (PATHS.has(flag.value)) checkPaths(flag, text);
       return text;
+  }
+}
+
+function parseWithUnit({ name, value }: Flag, text: string): number {
+  const refuse = (rest: string): never => {
+    throw ConfigError.forFlag(name, `"${text}" is not a whole number${rest}`);
+  };
+  if (value === 'bytes') return parseSize(text) ?? refuse(' of bytes, nor a size such as 500MB or 8GiB');
+  if (value !== 'seconds') return refuse('');
+  return Math.ceil((parseLongDuration(text) ?? refuse(' of seconds, nor a duration such as 5m')) / 1000);
+}
+
+function checkPaths({ name, kind }: Flag, text: string): void {
+  for (const path of kind === 'list' ? text.split(',') : [text]) {
+    const fault = whyUnexpanded(path.trim(), existsSync);
+    if (fault !== null) throw ConfigError.forFlag(name, fault);
   }
 }

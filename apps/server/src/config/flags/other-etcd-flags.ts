@@ -11,7 +11,7 @@ export interface OtherEtcdFlag {
   readonly name: string;
   /** Values that ask for what this server does anyway; an empty one is always accepted. */
   readonly accepted: readonly string[] | 'any';
-  /** The error text after the flag's name. */
+  /** Why other values are refused; or why the flag has no effect, if all valid ones are accepted. */
   readonly refusal: string;
   /**
    * Ignoring the flag changes nothing for clients and members, and is as safe. In a configuration file, which may be
@@ -34,7 +34,11 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
     refusal: 'pre-vote is always on; a member that was cut off must not disturb the others',
     harmless: true,
   },
-  { name: 'initial-election-tick-advance', accepted: ['true', 'false'], refusal: 'takes true or false' },
+  {
+    name: 'initial-election-tick-advance',
+    accepted: ['true', 'false'],
+    refusal: 'has no effect: pre-vote keeps a starting member from disturbing the others',
+  },
   { name: 'enable-v2', accepted: ['false'], refusal: "etcd's v2 API is not supported; use v3", harmless: true },
   { name: 'experimental-enable-v2v3', accepted: [], refusal: "etcd's v2 API is not supported; use v3" },
   {
@@ -102,12 +106,12 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
   {
     name: 'peer-skip-client-san-verification',
     accepted: ['true', 'false'],
-    refusal: "takes true or false; the names in a member's certificate are verified by the dialing side",
+    refusal: "has no effect: the names in a member's certificate are verified by the dialing side",
   },
   {
     name: 'enable-lease-checkpoint',
     accepted: ['true', 'false'],
-    refusal: 'takes true or false; the remaining time of leases is always stored for the next leader',
+    refusal: 'has no effect: the remaining time of leases is always stored for the next leader',
     harmless: true,
   },
   {
@@ -119,7 +123,12 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
   { name: 'enable-grpc-gateway', accepted: ['true'], refusal: 'the JSON gateway is always enabled', harmless: true },
   { name: 'memory-mlock', accepted: ['false'], refusal: 'memory is not locked; turn swapping off', harmless: true },
   { name: 'socket-reuse-port', accepted: ['false'], refusal: 'SO_REUSEPORT is not supported', harmless: true },
-  { name: 'socket-reuse-address', accepted: ['true', 'false'], refusal: 'takes true or false', harmless: true },
+  {
+    name: 'socket-reuse-address',
+    accepted: ['true', 'false'],
+    refusal: 'has no effect: Node decides on SO_REUSEADDR',
+    harmless: true,
+  },
   { name: 'raft-read-timeout', accepted: ['5s'], refusal: PINGS, harmless: true },
   { name: 'raft-write-timeout', accepted: ['5s'], refusal: PINGS, harmless: true },
   { name: 'v2-deprecation', accepted: V2_STAGES, refusal: "etcd's v2 API is not supported; use v3", harmless: true },
@@ -136,9 +145,13 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
   {
     name: 'stop-grpc-service-on-defrag',
     accepted: ['true', 'false'],
-    refusal: 'takes true or false; a defragmentation never stops the service',
+    refusal: 'has no effect: a defragmentation never stops the service',
   },
-  { name: 'enable-lease-checkpoint-persist', accepted: ['true', 'false'], refusal: 'takes true or false' },
+  {
+    name: 'enable-lease-checkpoint-persist',
+    accepted: ['true', 'false'],
+    refusal: 'has no effect: the remaining time of leases is always stored',
+  },
   { name: 'downgrade-check-time', accepted: ['5s'], refusal: 'there is no periodic downgrade check', harmless: true },
   {
     name: 'unsafe-no-fsync',
@@ -151,7 +164,8 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
 /** Null if the value is accepted. A flag without a value is `true`. */
 export function refusalOf(flag: OtherEtcdFlag, value: string): string | null {
   if (flag.accepted === 'any' || value === '' || flag.accepted.some((one) => isSame(one, value))) return null;
-  return `--${flag.name}: ${flag.refusal}`;
+  const isBoolean = flag.accepted.includes('true') && flag.accepted.includes('false');
+  return `--${flag.name}: ${isBoolean ? 'takes true or false' : flag.refusal}`;
 }
 
 /** Throws one ConfigError with the messages of all refused flags, if there are any. Its `option` is the first flag. */
