@@ -1,5 +1,7 @@
 // completion: scripts for shells. They call this tool with the hidden command `__complete` to get the possible next
 // words.
+
+import { memberArgument } from '@understudy/membership/internal';
 import { LadderService } from '@understudy/protocol';
 import { Command } from 'commander';
 import { commandWords } from '../called-command.js';
@@ -7,7 +9,6 @@ import { argumentKindOf } from '../completed-arguments.js';
 import { addGlobalFlags, clientFor, resolveGlobalFlags } from '../global-flags.js';
 import { commandAt } from '../help.js';
 import { lineWriter } from '../io.js';
-import { commandWord } from '../output/byte-text.js';
 import { FORMATS } from '../output/formats.js';
 import type { RunContext } from '../run-context.js';
 import { flagsOf, subcommandsOf } from '../suggestions.js';
@@ -102,7 +103,7 @@ async function namesOfCluster(command: Command, { io }: RunContext, before: read
   try {
     if (kind === 'member') {
       const { members } = await client.cluster.memberList();
-      return members.map(commandWord);
+      return members.map((member) => memberArgument(member, members));
     }
     const { settings } = await client.call(LadderService.methods.policyGet, {});
     return settings.map(({ name }) => (kind === 'assignment' ? `${name}=` : name));

@@ -12,11 +12,6 @@ export function hexId(id: number | bigint): string {
   return id.toString(16).padStart(16, '0');
 }
 
-/** A member in a command that may be copied to a shell: its name if that needs no quotes, or else its id. */
-export function commandWord({ id, name }: { readonly id: number; readonly name: string }): string {
-  return /^\w[\w.-]*$/.test(name) ? name : hexId(id);
-}
-
 /** A lease id: sixteen hexadecimal digits, two's complement. */
 export function leaseHex(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16).padStart(16, '0');
