@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { sizeAfter } from '../src/commands/size-change.js';
 import type { MemberView } from '../src/index.js';
-import { sizeAfter, sizeToSurvive, sizeToVote } from '../src/internal/index.js';
+import { sizeToSurvive, sizeToVote } from '../src/planner/size-advice.js';
 import { fateOf, voters } from './fate.js';
 import { learner, NOW_MS, planned, policy, silentFor, standby, view } from './views.js';
 

@@ -27,6 +27,29 @@ const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
     'a voter whose own quota is nearly full gives its vote to a fit standby',
     'waits at an unfit standby',
   ],
+  // A wiped voter has its place recorded while the size is `auto`.
+  'packages/membership/test/failover.test.ts': [
+    'is removed after failoverAfter if its machine is back without its data, even if it is one of three',
+  ],
+  // This fault raises `stalled`, since the disk may be fine.
+  'packages/membership/test/faults.test.ts': [
+    'a voter with the fault not-acknowledging raises an alarm at once, and is swapped after failoverAfter',
+  ],
+  // A learner raises the size only when it is ready.
+  'packages/membership/test/fix-size.test.ts': [
+    'is fixed by the first standby, with a place for a learner that was added to vote',
+  ],
+  // Lowering the size does not count toward the rate limit.
+  'packages/membership/test/voter-removal.test.ts': [
+    'of 1, after removals [299] seconds ago, decides whether and when the next follows',
+    'of 1, after removals [300] seconds ago, decides whether and when the next follows',
+    'of 2, after removals [60,400] seconds ago, decides whether and when the next follows',
+    'of 2, after removals [60,240] seconds ago, decides whether and when the next follows',
+    'of 2, after removals [180,60,240] seconds ago, decides whether and when the next follows',
+    'of 0, after removals [] seconds ago, decides whether and when the next follows',
+    'holds back both voters of a joint removal',
+    'two go at once only from three to one',
+  ],
   // The removal of a dead learner does not count toward the rate limit.
   'packages/membership/test/learner-removal.test.ts': [
     'if the automation added it, and it never started',
@@ -34,7 +57,7 @@ const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The released campaigns of the planner check today's rules, two of which differ in the removal of dead learners. */
+/** The released campaigns of the planner check today's rules, which differ in dead learners and in the size. */
 const PLANNER_RULES = 'packages/membership/test/model/rules.ts';
 
 it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 900_000 }, async () => {

@@ -23,19 +23,22 @@ async function votersWhileWriting(fleet: Fleet, everyMs: number, forMs: number):
   return [...seen];
 }
 
-test.each([300, 7000])('a slow voter gives its vote to the fast one of two standbys (a write every %i ms)', (everyMs) =>
-  withFleet({ voters: 3 }, async (fleet) => {
-    fleet.add(5);
-    await begin(fleet, 3);
-    const slow = follower(fleet);
-    const [first = '', second] = fleet.view.standbys
-      .toSorted((a, b) => a.registrationId - b.registrationId)
-      .map(({ name }) => name);
-    slowDown([fleet.machine(slow), fleet.machine(first)], 1200);
-    expect(await votersWhileWriting(fleet, everyMs, 14 * SECOND_MS)).toEqual(['m1,m2,m3']);
-    expect((await votersWhileWriting(fleet, everyMs, 2 * MINUTE_MS)).join()).not.toContain(first);
-    expect(fleet.voters).toEqual([...names(1, 3).filter((name) => name !== slow), second]);
-  }),
+test.each([300, 7000])(
+  'a slow voter gives its vote to the fast one of two standbys (a write every %i ms)',
+  { tags: ['slow'] },
+  (everyMs) =>
+    withFleet({ voters: 3 }, async (fleet) => {
+      fleet.add(5);
+      await begin(fleet, 3);
+      const slow = follower(fleet);
+      const [first = '', second] = fleet.view.standbys
+        .toSorted((a, b) => a.registrationId - b.registrationId)
+        .map(({ name }) => name);
+      slowDown([fleet.machine(slow), fleet.machine(first)], 1200);
+      expect(await votersWhileWriting(fleet, everyMs, 14 * SECOND_MS)).toEqual(['m1,m2,m3']);
+      expect((await votersWhileWriting(fleet, everyMs, 2 * MINUTE_MS)).join()).not.toContain(first);
+      expect(fleet.voters).toEqual([...names(1, 3).filter((name) => name !== slow), second]);
+    }),
 );
 
 test.each([0, 1])('a slow voter keeps its vote beside %i equally slow standbys', (standbys) =>

@@ -71,8 +71,10 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
       registry.push(reserve(situation, need, chosen));
     } else if (!kept.has(need)) {
       unmet.push(need);
-      const subject = findMember(situation.view, need.forMemberId) ?? { id: 0 };
-      holds.push(holdMember(subject, 'no-standby', `${need.text}; ${describeIneligible(situation)}`));
+      const voter = findMember(situation.view, need.forMemberId);
+      // The machine of a lost voter is about to become a standby.
+      if (!voter?.lost)
+        holds.push(holdMember(voter ?? { id: 0 }, 'no-standby', `${need.text}; ${describeIneligible(situation)}`));
       continue;
     }
     awaited.add(need.forMemberId);
