@@ -10,7 +10,7 @@ import { destroy, openWatch, putRequest } from './grpc-calls.js';
 const FLAGS = [
   '--grpc-keepalive-min-time=50ms',
   '--grpc-keepalive-interval=100ms',
-  '--grpc-keepalive-timeout=200ms',
+  '--grpc-keepalive-timeout=1s',
   '--max-concurrent-streams=7',
 ];
 

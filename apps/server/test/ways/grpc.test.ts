@@ -246,7 +246,7 @@ describeWays(['--max-request-bytes=100000', '--grpc-keepalive-min-time=1h'], (wa
       await once(stream, 'response');
       stream.pause();
       const value = 'v'.repeat(50_000);
-      for (let index = 0; index < 100; index += 1) await unaryCall(session, put, putRequest('slow', value));
+      await Promise.all(Array.from({ length: 100 }, () => unaryCall(session, put, putRequest('slow', value))));
       const reader = new GrpcMessageReader(200 * value.length);
       let events = 0;
       const done = new Promise<void>((resolve) => {
@@ -353,7 +353,9 @@ describeWays(['--max-request-bytes=100000', '--grpc-keepalive-min-time=1h'], (wa
 
     it('whose client measures the line while a long answer comes, a ping each round trip, goes on', async () => {
       const value = 'v'.repeat(99_000);
-      for (let index = 0; index < 50; index += 1) await unaryCall(session, put, putRequest(`long/${index}`, value));
+      await Promise.all(
+        Array.from({ length: 50 }, (_, index) => unaryCall(session, put, putRequest(`long/${index}`, value))),
+      );
       let pings = 0;
       let unanswered = false;
       const measure = (): void => {
