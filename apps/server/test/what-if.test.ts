@@ -239,3 +239,11 @@ it('the real tables stay unchanged', () => {
   played(start, ['n102']);
   expect([content(), writes()]).toEqual([before, []]);
 });
+
+it('a command changes a size that no operator has set', () => {
+  const add = { type: 'add', machine: 'n4', peerUrls: ['http://new:2380'] };
+  const grown = played(model({}, { activeSize: 'auto' }), [], add).model;
+  const { steps } = played(grown, [], { type: 'remove', machine: 'n103' });
+  expect(grown.policy.activeSize).toBe(4);
+  expect(summaryOf(steps)).toContain('In the end n101, n102 and n4 vote.');
+});
