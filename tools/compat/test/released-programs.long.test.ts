@@ -7,25 +7,9 @@ import { runTests, setUpPrograms } from '../src/released-programs.js';
 
 /** The tests that fail, by file and exact title, with the reason. An entry whose test passes is an error too. */
 const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
-  // A restore never guesses which of two concurrent timelines was a drill.
-  'packages/backup/test/branches.test.ts': [
-    'a drill never locks out production, and a restore asks until production has outlived it',
-  ],
   // It reads sources.
   'packages/client/test/types.test.ts': [
     'every message that a call answers with can be named by a program that has only this package',
-  ],
-  // A machine with lower limits than the voters ranks last, and is unfit only if the state would nearly fill it.
-  'packages/membership/test/fitness.test.ts': [
-    'whose heap is too small for the quota',
-    'whose disk is too small for the quota',
-    'with a lower quota',
-    'with smaller requests',
-    'with rare heartbeats',
-    'is a problem with cause and remedy before any failure, for a few by name',
-    'a learner gets the vote only if it is fit, and else a standby comes',
-    'a voter whose own quota is nearly full gives its vote to a fit standby',
-    'waits at an unfit standby',
   ],
   // A wiped voter has its place recorded while the size is `auto`.
   'packages/membership/test/failover.test.ts': [
@@ -50,14 +34,9 @@ const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
     'holds back both voters of a joint removal',
     'two go at once only from three to one',
   ],
-  // The removal of a dead learner does not count toward the rate limit.
-  'packages/membership/test/learner-removal.test.ts': [
-    'if the automation added it, and it never started',
-    'if the automation added it, and it is stuck',
-  ],
 };
 
-/** The released campaigns of the planner check today's rules, which differ in dead learners and in the size. */
+/** The released campaigns of the planner check today's rules, which differ in the size. */
 const PLANNER_RULES = 'packages/membership/test/model/rules.ts';
 
 it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 900_000 }, async () => {

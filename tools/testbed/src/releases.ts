@@ -24,8 +24,10 @@ export const RELEASES: readonly Release[] = [
   { version: 3, commit: '2c68805a' },
   { version: 4, commit: 'c1fa51d8' },
   { version: 5, commit: 'c6022d32' },
+  { version: 5, commit: '8026985c' },
 ];
 
+/** The release that introduced the version. */
 export function releaseOf(version: number): Release {
   const release = RELEASES.find((one) => one.version === version);
   if (release === undefined) throw new RangeError(`no release has version ${version}`);

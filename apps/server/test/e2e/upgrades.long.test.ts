@@ -2,7 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { NEWEST_CLUSTER_VERSION as NEWEST } from '@understudy/state-machine';
-import { lacksReleases, RELEASES, releasedServer, SERVER_BIN, type TestMember } from '@understudy/testbed';
+import {
+  lacksReleases,
+  RELEASES,
+  type Release,
+  releasedServer,
+  SERVER_BIN,
+  type TestMember,
+} from '@understudy/testbed';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ladderStatus, seen, setPolicy, voted } from './ladder-status.js';
 import { filesIn, MixedCluster, run } from './mixed-releases.js';
@@ -39,7 +46,7 @@ async function expectStop({ process }: TestMember, version: number): Promise<voi
 
 describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
-    for (const release of RELEASES) scripts.set(release.version, await releasedServer(release));
+    for (const release of EARLIER) scripts.set(release.version, await releasedServer(release));
   }, TIMEOUT_MS);
 
   afterEach(async () => {
@@ -88,32 +95,31 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     await check(`${NEWEST} → all earlier versions, which stop and change no byte, → ${NEWEST}`);
   });
 
-  it.each(RELEASES)(
-    'of version $version activates standbys of both releases during an upgrade',
-    async ({ version }) => {
-      mixed = await MixedCluster.start(scriptOf(version));
-      const { cluster, client } = mixed;
-      const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
-      const machines = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
-      await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
-      for (const [at, { process }] of machines.entries()) {
-        process.useScript(at === 0 ? scriptOf(version) : SERVER_BIN);
-        process.start();
-      }
-      await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
-      // Users are on, and from that version on a machine without the cluster's secret needs this.
-      if (version >= 3) for (const { name } of machines) await client.ladder.standbyApprove(name);
-      await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
-      await setPolicy(client, { activeSize: '5' });
-      await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
-      await mixed.useFeatures(cluster.member('n1'));
-      await mixed.useFeatures(cluster.member('n4'));
-      await check(`${version} → ${NEWEST}, with a standby of each release activated`);
-    },
-  );
+  it.each(RELEASES)('of $commit activates standbys of both releases during an upgrade', async (release) => {
+    const { version } = release;
+    const earlier = await releasedServer(release);
+    mixed = await MixedCluster.start(earlier);
+    const { cluster, client } = mixed;
+    const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
+    const machines = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
+    await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
+    for (const [at, { process }] of machines.entries()) {
+      process.useScript(at === 0 ? earlier : SERVER_BIN);
+      process.start();
+    }
+    await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
+    // Users are on, and from that version on a machine without the cluster's secret needs this.
+    if (version >= 3) for (const { name } of machines) await client.ladder.standbyApprove(name);
+    await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
+    await setPolicy(client, { activeSize: '5' });
+    await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
+    await mixed.useFeatures(cluster.member('n1'));
+    await mixed.useFeatures(cluster.member('n4'));
+    await check(`${version} → ${NEWEST}, with a standby of each release activated`);
+  });
 
   it('of the last release goes forward and back with its standbys, which are activated afterwards', async () => {
-    const last = scriptOf(RELEASES.length);
+    const last = await releasedServer(RELEASES.at(-1) as Release);
     mixed = await MixedCluster.start(last);
     const { cluster, client } = mixed;
     const voters = [...cluster.members];

@@ -14,10 +14,10 @@ const KNOWN_ERROR = /protocol\/test\/arbitrary-messages\.ts.*TS2366/;
 /** They compare texts that version 2 has reworded, and tables that it has extended. */
 const REWORDED = /^packages\/membership.*prints what it says$|: the README (lists|tells) every /;
 
-/** It looks for each of today's options in the manual of its own release. Version 5 has added two. */
+/** It looks for each of today's options in the manual of its own release. */
 const NEWER_OPTION = /^packages\/raft-core\/.* lists every option and its default$/;
 
-describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', (release) => {
+describe.skipIf(lacksReleases()).each(RELEASES)('programs of $commit', (release) => {
   let programs: ReleasedPrograms;
 
   beforeAll(async () => {
@@ -36,7 +36,7 @@ describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', 
       programs.tests.filter((path) => /^packages\/(?!client).*readme/.test(path)),
     );
     const isKnown = (line: string): boolean =>
-      (release.version === 1 && REWORDED.test(line)) || (release.version < 5 && NEWER_OPTION.test(line));
+      (release.version === 1 && REWORDED.test(line)) || NEWER_OPTION.test(line);
     expect(failures.filter((line) => !isKnown(line))).toEqual([]);
     expect(passed).toBeGreaterThanOrEqual(9);
   });
