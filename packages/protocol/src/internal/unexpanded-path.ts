@@ -1,6 +1,7 @@
 /** Only a shell expands `~` and variables, and it leaves `~` as it is after `--flag=`. */
 
-const UNEXPANDED = /^(~|\$\w+|\$[{(]\w+[})]|%\w+%)/;
+/** A variable counts only as a whole folder name, since etcd's help prints one within its default data directory. */
+const UNEXPANDED = /^(~|(\$\w+|\$[{(]\w+[})]|%\w+%)(?=$|[/\\]))/;
 
 /** Why the path is refused; null if it is not. A path that exists is taken literally, since it may hold data. */
 export function whyUnexpanded(path: string, exists: (path: string) => boolean): string | null {
