@@ -4,7 +4,9 @@
  * until it ends. Once the machine votes, gRPC clients without a token are asked to reconnect.
  */
 
+import type { EventEmitter } from 'node:events';
 import type { Dial, StandbyLoop } from '@understudy/cluster/internal';
+import { withTimeout } from '@understudy/protocol/internal';
 import {
   answerProbe,
   type ClientBackend,
@@ -44,7 +46,7 @@ export interface ClusterSource {
   close?(): void;
 }
 
-/** How long the open calls of a member that was removed may take. */
+/** How long open calls may take at a member that was removed, or at a standby that stops. */
 const LINGER_MS = 1000;
 
 const BETWEEN_MODES: ProbeSource = {
@@ -70,6 +72,8 @@ export class ForwardingPort extends ClientPort {
   #member: ClientBackend | null = null;
   /** Functions that close the backends of former members. */
   readonly #lingering = new Set<() => void>();
+  /** Each resolves when a forwarded request or connection has ended. */
+  readonly #forwarded = new Set<Promise<void>>();
   readonly #targetsIn = keepLastResult((cluster: ClusterReport | null, ...shunnedUrls: string[]) => {
     const atPeerPorts = this.#network.connectAsClient !== undefined;
     return clientTargets(cluster, shunnedUrls, atPeerPorts);
@@ -176,7 +180,12 @@ export class ForwardingPort extends ClientPort {
     else source?.close?.();
   }
 
-  override close(): Promise<void> {
+  override async close(): Promise<void> {
+    if (this.#forwarded.size > 0) {
+      this.drain();
+      this.#forwarder?.drain();
+      await withTimeout(Promise.all(this.#forwarded), LINGER_MS);
+    }
     for (const close of this.#lingering) close();
     this.#forwarder?.close();
     return super.close();
@@ -194,6 +203,13 @@ export class ForwardingPort extends ClientPort {
     member.drain();
   }
 
+  #track<Forwarded extends EventEmitter>(forwarded: Forwarded): Forwarded {
+    const ended = new Promise<void>((resolve) => forwarded.once('close', resolve));
+    this.#forwarded.add(ended);
+    void ended.then(() => this.#forwarded.delete(ended));
+    return forwarded;
+  }
+
   /** The forwarder outlives the backend that is made here. */
   #forward(probes: ProbeSource): void {
     const forwarder = this.#forwarder;
@@ -201,10 +217,10 @@ export class ForwardingPort extends ClientPort {
     const backend: ClientBackend = {
       onRequest: (request, response) => {
         if (probes === BETWEEN_MODES && answerProbe(probes, request, response)) request.resume();
-        else forwarder.onRequest(request, response);
+        else forwarder.onRequest(request, this.#track(response));
       },
-      onUpgrade: (request, socket, head) => forwarder.onUpgrade(request, socket, head),
-      onHttp2: (socket) => forwarder.onHttp2(socket),
+      onUpgrade: (request, socket, head) => forwarder.onUpgrade(request, this.#track(socket), head),
+      onHttp2: (socket) => forwarder.onHttp2(this.#track(socket)),
       drain: () => undefined,
       close: () => undefined,
     };

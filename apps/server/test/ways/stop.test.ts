@@ -1,7 +1,8 @@
 import { once } from 'node:events';
-import { encodeGrpcMessage, KVService, RangeRequest } from '@understudy/protocol';
+import { encodeGrpcMessage, KVService, PutRequest, RangeRequest, type RpcError } from '@understudy/protocol';
 import { expect, it } from 'vitest';
 import { answerOf, openCall, unaryCall } from '../../../../packages/rpc-server/test/raw-http2.js';
+import { RpcSocket } from '../../src/net/rpc-socket.js';
 import { ALL_KEYS, Api } from './api.js';
 import { describeWays } from './describe-ways.js';
 import { expectedAt } from './differences.js';
@@ -9,6 +10,20 @@ import { bytes, goawayOf, putRequest } from './grpc-calls.js';
 import { LOST, PROTOCOLS } from './protocols.js';
 
 const { put, range } = KVService.methods;
+
+describeWays([], (way) => {
+  it('a stop leaves the outcome of no write of a WebSocket client unknown', async () => {
+    const socket = new RpcSocket(way.url, { tls: way.tls, connect: undefined }, {});
+    let written = 0;
+    const write = async (): Promise<never> => {
+      for (; ; written += 1) await socket.session.unary(put, PutRequest.create({ key: bytes('k') }));
+    };
+    const outcomes = Array.from({ length: 4 }, () => write().catch(({ outcome }: RpcError) => outcome));
+    await expect.poll(() => written).toBeGreaterThan(10);
+    await way.entrance.stop();
+    expect(await Promise.all(outcomes)).toEqual(Array(4).fill('not-applied'));
+  });
+});
 
 describeWays([], (way) => {
   it('a stop sends GOAWAY, and ends every call in a way that clients retry', async () => {

@@ -44,7 +44,7 @@ const MIN_FRAME_BYTES = 8 * 1024 * 1024;
 const CLOSE_PROTOCOL_ERROR = 1002;
 const CLOSE_GOING_AWAY = 1001;
 const BINARY = { binary: true, compress: false } as const;
-const GOODBYE = 'the server is stopping';
+export const GOODBYE = 'the server is stopping';
 
 export interface AnsweringMember {
   readonly id: number;
@@ -104,8 +104,7 @@ export class WebSocketRpcServer {
 
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, commonName?: string): void {
     if (!admitUpgrade(this.#deps.guard, request, socket)) return;
-    const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
-    if (!offered.includes(SUBPROTOCOL)) {
+    if (!isNativeUpgrade(request)) {
       const method = findMethodByHttpPath(pathOf(request));
       if (method !== undefined && method.kind !== 'unary') {
         this.#jsonServer.handleUpgrade(request, socket, head, (accepted) => this.#openJson(method, request, accepted));
@@ -196,6 +195,10 @@ export class WebSocketRpcServer {
       }
     }
   }
+}
+
+export function isNativeUpgrade({ headers }: IncomingMessage): boolean {
+  return (headers['sec-websocket-protocol'] ?? '').split(',').some((name) => name.trim() === SUBPROTOCOL);
 }
 
 /** At most 123 bytes are allowed. The text may quote the client, so it is reduced to ASCII, one byte each. */

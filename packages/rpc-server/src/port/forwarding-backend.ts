@@ -7,7 +7,7 @@ import { wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { forwardRequest } from '../proxy/forward-http.js';
 import { Http2Forwarding } from '../proxy/forward-http2.js';
-import { forwardUpgrade } from '../proxy/forward-socket.js';
+import { type ForwardedSocket, forwardSocket } from '../proxy/forward-socket.js';
 import type { ForwardOptions } from '../proxy/member-socket.js';
 import { RedirectTargets } from '../proxy/redirect-targets.js';
 import { directionsTo, type RefusalDeps, refuseRequest, refuseUpgrade } from '../proxy/refusal.js';
@@ -45,7 +45,7 @@ export function forwardingBackend(deps: ForwardingBackendDeps, options: Forwardi
     wasForwarded(headers) ? [] : targets(isRpc);
   const refusals = refusalsOf(deps);
   const http2 = new Http2Forwarding({ ...deps, ...refusals, tls, targets, onDefect }, options);
-  const webSockets = new Set<{ close(): void }>();
+  const webSockets = new Set<ForwardedSocket>();
   return {
     onRequest(request, response) {
       if (!admitRequest(guard, request, response)) return;
@@ -60,13 +60,15 @@ export function forwardingBackend(deps: ForwardingBackendDeps, options: Forwardi
         refuseUpgrade(refusals, request, socket).catch(onDefect);
         return;
       }
-      const pipe = forwardUpgrade(request, socket, head, members, tls, deps);
+      const pipe = forwardSocket(request, socket, head, members, tls, deps);
       webSockets.add(pipe);
       socket.once('close', () => webSockets.delete(pipe));
     },
     onHttp2: (socket) => http2.accept(socket),
-    // Forwarded calls need nothing of this process that stops before the port closes.
-    drain() {},
+    drain() {
+      for (const pipe of webSockets) pipe.drain();
+      http2.drain();
+    },
     close() {
       for (const pipe of webSockets) pipe.close();
       http2.close();

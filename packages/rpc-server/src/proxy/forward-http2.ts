@@ -76,6 +76,11 @@ export class Http2Forwarding {
     this.#clients.add(client);
   }
 
+  /** Asks every client to connect elsewhere; open calls may finish. */
+  drain(): void {
+    for (const client of this.#clients) client.drain();
+  }
+
   close(): void {
     for (const client of this.#clients) client.close();
   }
@@ -114,6 +119,10 @@ class ForwardedClient implements Http2Host, StreamOwner {
 
   get mark(): string {
     return markOf(this.#deps);
+  }
+
+  drain(): void {
+    this.#connection.goAway();
   }
 
   close(): void {

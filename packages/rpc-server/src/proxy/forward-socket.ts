@@ -1,16 +1,29 @@
 /**
  * Forwards a WebSocket from a standby to a member: the client's handshake, and then the bytes of both directions,
- * unchanged.
+ * unchanged. A standby that stops inserts one message of its own, which asks a native client to reconnect.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { FrameWriter } from '@understudy/protocol';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
+import { GOODBYE, isNativeUpgrade } from '../http/websocket-server.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { forwardedHeaders } from './forward-http.js';
 import { type ForwardOptions, whyNotForwarded } from './member-socket.js';
 import { type DialEnd, type Dialling, dialStaggered } from './staggered-dial.js';
 import { dialVerified } from './verified-dial.js';
+import { WebSocketBoundary } from './websocket-boundary.js';
+
+const FINAL_BINARY_FRAME = 0x82;
+/** The longest payload whose length fits into the first two bytes of a frame. */
+const SHORT_PAYLOAD_BYTES = 125;
+
+export interface ForwardedSocket {
+  /** Asks a native client to send no new calls. */
+  drain(): void;
+  close(): void;
+}
 
 /** Takes the first of the targets that answers the handshake; no call has been sent before. */
 export function forwardUpgrade(
@@ -21,7 +34,36 @@ export function forwardUpgrade(
   tls: DialTls | undefined,
   options: ForwardOptions = {},
 ): { close(): void } {
-  const pipe = { close: () => socket.destroy() };
+  return forwardSocket(request, socket, head, targets, tls, options);
+}
+
+/** `forwardUpgrade`, whose released type has no `drain`. */
+export function forwardSocket(
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+  targets: readonly URL[],
+  tls: DialTls | undefined,
+  options: ForwardOptions,
+): ForwardedSocket {
+  const boundary = new WebSocketBoundary();
+  let owesGoaway = false;
+  const sendGoawayIfDue = (): void => {
+    if (!owesGoaway || !boundary.isAfterMessage) return;
+    owesGoaway = false;
+    sendGoaway(socket);
+  };
+  const passed = (chunk: Buffer): void => {
+    boundary.push(chunk);
+    sendGoawayIfDue();
+  };
+  const pipe = {
+    drain(): void {
+      owesGoaway = isNativeUpgrade(request);
+      sendGoawayIfDue();
+    },
+    close: () => socket.destroy(),
+  };
   if (socket.destroyed) return pipe;
   const dial = (target: URL, end: DialEnd): Dialling => {
     const verified = (onward: Socket, answered: () => void): void => {
@@ -33,6 +75,8 @@ export function forwardUpgrade(
         socket.write(first);
         onward.write(head);
         socket.pipe(onward).pipe(socket);
+        passed(first);
+        onward.on('data', passed);
       });
       onward.write(handshake(request, target, options));
     };
@@ -44,6 +88,12 @@ export function forwardUpgrade(
   );
   socket.once('close', dialling.destroy);
   return pipe;
+}
+
+function sendGoaway(socket: Duplex): void {
+  const writer = new FrameWriter(SHORT_PAYLOAD_BYTES);
+  writer.goaway(GOODBYE);
+  writer.flush((frame) => socket.write(Uint8Array.of(FINAL_BINARY_FRAME, frame.length, ...frame)));
 }
 
 function handshake(request: IncomingMessage, target: URL, options: ForwardOptions): string {
