@@ -106,14 +106,15 @@ function nextCheck(waitMs: number): string {
 export function policyReport(given: PolicyGetResponse, names: readonly string[] = []): Report<PolicyGetResponse> {
   const wanted = ({ name }: PolicySetting): boolean => names.length === 0 || names.includes(name);
   const answer = { ...given, settings: given.settings.filter(wanted) };
-  const rows = answer.settings.map(({ name, value, defaultValue, isSet }) => [
+  const rows = answer.settings.map(({ name, value, defaultValue, isSet, byAutomation }) => [
     name,
     value,
     defaultValue,
-    isSet ? 'set' : '',
+    byAutomation ? 'set by the leader' : isSet ? 'set' : '',
   ]);
-  const lines = answer.settings.map(({ name, value, defaultValue, isSet }) => {
-    return `${name}=${value}${isSet && value !== defaultValue ? ` (default ${defaultValue})` : ''}`;
+  const lines = answer.settings.map(({ name, value, defaultValue, isSet, byAutomation }) => {
+    const line = `${name}=${value}${isSet && value !== defaultValue ? ` (default ${defaultValue})` : ''}`;
+    return byAutomation ? `${line}, recorded by the leader` : line;
   });
   return { type: PolicyGetResponse, answer, lines, tables: [{ titles: ['NAME', 'VALUE', 'DEFAULT', ''], rows }] };
 }

@@ -35,6 +35,10 @@ it('the status says how to use the standbys', async () => {
     .toMatch(/fit standbys wait.*"understudyctl policy set activeSize=3"/s);
 });
 
+it('the policy tells a size that the leader recorded', async () => {
+  expect((await run('policy get activeSize')).stdout).toBe('activeSize=1 (default auto), recorded by the leader\n');
+});
+
 it("member add warns of a standby's name at another address", async () => {
   expect((await run('member add s1 --reader --peer-urls=http://127.0.0.1:1')).stderr).toContain('taken by the standby');
   expect((await run('member remove s1')).code).toBe(0);

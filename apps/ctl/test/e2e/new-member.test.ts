@@ -52,7 +52,7 @@ it('a member that has not started takes its name too', async () => {
 it('member add and the status name the command that raises a size, only if that was set', async () => {
   expect((await add('n2')).warnings).toBe('');
   await ctl('policy set activeSize=1');
-  const advice = /n3 will wait as a learner.*"understudyctl policy set activeSize=3"/;
+  const advice = /n3 will wait as a learner.*"understudyctl policy set activeSize=3"\./;
   expect((await add('n3', 2)).warnings).toMatch(advice);
   expect(await status()).toMatch(advice);
 });

@@ -54,7 +54,7 @@ export class RefusedChange extends Error {
 export interface MemberCommandsDeps {
   readonly member: LocalMember;
   readonly policy: CurrentPolicy;
-  readonly executor: Pick<LadderExecutor, 'view' | 'suspendDuring'>;
+  readonly executor: Pick<LadderExecutor, 'view' | 'suspendDuring' | 'decisions'>;
 }
 
 export class MemberCommands<Call extends TimeLimit = TimeLimit> {
@@ -223,7 +223,11 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     const before = executor.view();
     const resize = async (): Promise<void> => {
       const size = sizeAfter(before, policy.policy, command, id);
-      if (size !== undefined) await setActiveSize(member, size);
+      if (size === undefined) return;
+      await setActiveSize(member, size);
+      const text = `set activeSize to ${size}: it follows an operator's command`;
+      const result = { outcome: 'done', detail: '', configIndex: 0 } as const;
+      executor.decisions.add({ timeMs: Date.now(), term: before.term, type: 'fix-active-size', text, ...result });
     };
     return executor.suspendDuring(async () => {
       if (command === 'cancel-drain') return resize().then(change);

@@ -77,7 +77,7 @@ const KINDS = {
   slow: [
     'warning',
     'is too far behind to count toward the failure tolerance',
-    'If this lasts, check its disk, its load and its network.',
+    'If this lasts, check its disk, its load and its network. A faster spare takes its vote after failoverAfter.',
   ],
   'vote-lost': [
     'warning',

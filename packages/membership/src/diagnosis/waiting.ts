@@ -43,17 +43,19 @@ export function sizeProblems(view: ClusterView, policy: Policy): Problem[] {
     const size = sizeToVote(view, policy, member);
     if (size === undefined) return [];
     const problem = problemOf('waits-for-size', member, `activeSize is ${policy.activeSize}`);
-    return { ...problem, remedy: makeRoom(view, size) };
+    return { ...problem, remedy: makeRoom(view, size, Number(policy.activeSize)) };
   });
   const size = sizeToSurvive(view, policy);
   if (size === undefined) return waiting;
   return [...waiting, { ...problemOf('standbys-unused', null), remedy: `To use them, run ${setSize(size)}.` }];
 }
 
-function makeRoom({ replicas }: ClusterView, activeSize: number): string {
+function makeRoom({ replicas }: ClusterView, activeSize: number, presentSize: number): string {
+  const missingPlaces = activeSize - presentSize;
+  const voters = missingPlaces > 1 ? `${missingPlaces} voters` : 'a voter';
   if (replicas != null) return 'For more voters, scale the replicas.';
-  if (!resolvePolicy({ activeSize }).ok) return 'Remove a voter, since activeSize cannot be raised that far.';
-  return `Run ${setSize(activeSize)}, or remove a voter.`;
+  if (!resolvePolicy({ activeSize }).ok) return `Remove ${voters}, since activeSize cannot be raised that far.`;
+  return `Run ${setSize(activeSize)}${missingPlaces < presentSize ? `, or remove ${voters}` : ''}.`;
 }
 
 function setSize(size: number): string {

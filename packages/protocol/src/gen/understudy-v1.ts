@@ -2861,6 +2861,8 @@ export interface PolicySetting {
   defaultValue: string;
   /** false: `value` is the default */
   isSet: boolean;
+  /** the leader recorded `value`, and no operator has set it */
+  byAutomation?: boolean | undefined;
 }
 
 export function sizePolicySetting(m: PolicySetting): number {
@@ -2869,6 +2871,7 @@ export function sizePolicySetting(m: PolicySetting): number {
   if (m.value !== '') n += 1 + sizeOfString(m.value);
   if (m.defaultValue !== '') n += 1 + sizeOfString(m.defaultValue);
   if (m.isSet) n += 2;
+  if (m.byAutomation !== undefined) n += 2;
   return n;
 }
 
@@ -2889,6 +2892,10 @@ export function writePolicySetting(m: PolicySetting, w: WireWriter): void {
     w.byte(32);
     w.bool(m.isSet);
   }
+  if (m.byAutomation !== undefined) {
+    w.byte(40);
+    w.bool(m.byAutomation);
+  }
 }
 
 export function readPolicySetting(r: WireReader, end: number): PolicySetting {
@@ -2896,6 +2903,7 @@ export function readPolicySetting(r: WireReader, end: number): PolicySetting {
   let value: string = '';
   let defaultValue: string = '';
   let isSet: boolean = false;
+  let byAutomation: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -2912,12 +2920,15 @@ export function readPolicySetting(r: WireReader, end: number): PolicySetting {
       case 32:
         isSet = r.bool(end);
         break;
+      case 40:
+        byAutomation = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.PolicySetting', PolicySetting.fields);
     }
   }
 
-  return { name, value, defaultValue, isSet };
+  return { name, value, defaultValue, isSet, byAutomation };
 }
 
 export const PolicySetting: MessageType<PolicySetting> = {
@@ -2927,6 +2938,7 @@ export const PolicySetting: MessageType<PolicySetting> = {
     describeField(2, 'value', 'value', 'value', 'string'),
     describeField(3, 'default_value', 'defaultValue', 'defaultValue', 'string'),
     describeField(4, 'is_set', 'isSet', 'isSet', 'bool'),
+    describeField(5, 'by_automation', 'byAutomation', 'byAutomation', 'bool', { oneof: '_by_automation' }),
   ],
   create(init?: Partial<PolicySetting>): PolicySetting {
     return {
@@ -2934,6 +2946,7 @@ export const PolicySetting: MessageType<PolicySetting> = {
       value: init?.value ?? '',
       defaultValue: init?.defaultValue ?? '',
       isSet: init?.isSet ?? false,
+      byAutomation: init?.byAutomation,
     };
   },
   sizeOf: sizePolicySetting,

@@ -41,5 +41,6 @@ export function policySettings(policy: CurrentPolicy): PolicySetting[] {
     value,
     defaultValue: defaults.get(name) ?? '',
     isSet: set.has(name),
+    ...(name === 'activeSize' && policy.policy.activeSizeBy === 'automation' && { byAutomation: true }),
   }));
 }
