@@ -4,6 +4,7 @@ import { calledCommand } from './called-command.js';
 
 /** Flags that take no value. */
 const SWITCHES: ReadonlySet<string> = new Set([
+  '--all',
   '--auto-compact',
   '--auto-defrag',
   '--cancel',
