@@ -59,5 +59,7 @@ it('keeps no more memory than the data that waits', async () => {
   };
   peer.send(frame(FrameType.HEADERS, Flag.END_HEADERS, 1, REQUEST));
   const { stream } = await vi.waitUntil(() => peer.streams[0]);
-  expect(new Set(stream.pending.map(({ buffer }) => buffer.byteLength))).toEqual(new Set([100]));
+  // The first piece is partly sent.
+  const keptBytes = stream.pending.reduce((sum, { buffer }) => sum + buffer.byteLength, 0);
+  expect(keptBytes - stream.pendingBytes).toBeLessThan(100);
 });

@@ -3,7 +3,7 @@
  * only by a row of `differences.ts`.
  */
 import { lacks } from '@understudy/testbed';
-import { afterAll, afterEach, beforeAll, describe } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { Api } from './api.js';
 import { PROTOCOLS, type Protocol } from './protocols.js';
 import { ROLES, type Role, Way } from './way.js';
@@ -34,6 +34,8 @@ export function describeApis(flags: readonly string[], define: (api: Api, way: W
     for (const protocol of PROTOCOLS) {
       describe(`over ${protocol}`, tier(QUICK[way.role] === protocol), () => {
         const api = new Api(way, protocol);
+        // Connect first: a test that encodes megabytes blocks the process beyond the deadline of the dial.
+        beforeEach(() => api.call('maintenance/status', {}));
         afterEach(() => api.clear().finally(() => api.disconnect()));
         define(api, way);
       });
