@@ -70,12 +70,14 @@ async function startMember(run: Run, hop: Hop, flags: readonly string[]): Promis
   await run.fill(PAGE.keys, PAGE.valueBytes);
 }
 
-/** Adds the median of each load, whose requests follow each other on one new connection. */
+/** Adds the median of each load, whose requests follow each other on one new connection. V8 compiles in the first pass. */
 async function time(run: Run, route: string, endpoint: Endpoint): Promise<void> {
   for (const [load, shape] of Object.entries(LOADS)) {
-    const name = `${load} over ${ROUND_TRIP_MS} ms, ${route}`;
-    const { p50Ms, failures } = await runShape([endpoint], { ...shape, client: 'go', keys: 1, timeoutSeconds: 60 });
-    run.add(name, p50Ms, 'ms');
-    run.addFailures(name, failures);
+    for (const pass of [', first pass', '']) {
+      const name = `${load} over ${ROUND_TRIP_MS} ms, ${route}${pass}`;
+      const { p50Ms, failures } = await runShape([endpoint], { ...shape, client: 'go', keys: 1, timeoutSeconds: 60 });
+      run.add(name, p50Ms, 'ms');
+      run.addFailures(name, failures);
+    }
   }
 }
