@@ -13,7 +13,7 @@ const { put, range } = KVService.methods;
 
 describeWays([], (way) => {
   it('a stop leaves the outcome of no write of a WebSocket client unknown', async () => {
-    const socket = new RpcSocket(way.url, { tls: way.tls, connect: undefined }, { maxFrameBytes: 2 ** 20 });
+    const socket = new RpcSocket(way.url, { tls: way.tls, connect: undefined }, { maxFrameBytes: 2 ** 21 });
     let written = 0;
     const write = async (): Promise<never> => {
       for (; ; written += 1) await socket.session.unary(put, PutRequest.create({ key: bytes('k') }));
