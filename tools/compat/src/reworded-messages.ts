@@ -10,6 +10,8 @@ const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, str
     ['CLUSTER\\n {2}n\\d leads', 'CLUSTER\\n.* {2}n\\d leads'],
     ['GB +[\\d.]+ [MGT]B', 'GiB +[\\d.]+ [MGT]iB'],
     ['B of 2\\.1 GB', 'B of 2 GiB'],
+    ["['', [], 3, 'EOF", "['', [], 3, 'EOF (an empty line must follow the comparisons; nothing was run)"],
+    ["[], 3, 'EOF'", "[], 3, 'EOF (an empty line must follow the success requests; nothing was run)'"],
   ],
   'packages/client': [['is no option here', 'is not an option here']],
   'packages/membership': [

@@ -8,9 +8,7 @@ import { runTests, setUpPrograms } from '../src/released-programs.js';
 /** The tests that fail, by file and exact title, with the reason. An entry whose test passes is an error too. */
 const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
   // It reads sources.
-  'packages/client/test/types.test.ts': [
-    'every message that a call answers with can be named by a program that has only this package',
-  ],
+  'packages/client/test/types.test.ts': ['the package exports the type of every response'],
   // A wiped voter has its place recorded while the size is `auto`.
   'packages/membership/test/failover.test.ts': [
     'is removed after failoverAfter if its machine is back without its data, even if it is one of three',
@@ -21,18 +19,18 @@ const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
   ],
   // A learner raises the size only when it is ready.
   'packages/membership/test/fix-size.test.ts': [
-    'is fixed by the first standby, with a place for a learner that was added to vote',
+    'is set to a number when the first standby registers, counting a learner that was added to vote',
   ],
   // Lowering the size does not count toward the rate limit.
   'packages/membership/test/voter-removal.test.ts': [
-    'of 1, after removals [299] seconds ago, decides whether and when the next follows',
-    'of 1, after removals [300] seconds ago, decides whether and when the next follows',
-    'of 2, after removals [60,400] seconds ago, decides whether and when the next follows',
-    'of 2, after removals [60,240] seconds ago, decides whether and when the next follows',
-    'of 2, after removals [180,60,240] seconds ago, decides whether and when the next follows',
-    'of 0, after removals [] seconds ago, decides whether and when the next follows',
+    'of 1, with removals [299] seconds ago, decides if and when another is allowed',
+    'of 1, with removals [300] seconds ago, decides if and when another is allowed',
+    'of 2, with removals [60,400] seconds ago, decides if and when another is allowed',
+    'of 2, with removals [60,240] seconds ago, decides if and when another is allowed',
+    'of 2, with removals [180,60,240] seconds ago, decides if and when another is allowed',
+    'of 0, with removals [] seconds ago, decides if and when another is allowed',
     'holds back both voters of a joint removal',
-    'two go at once only from three to one',
+    'two are removed at once only from three to one',
   ],
 };
 
