@@ -38,9 +38,10 @@ test('more voters than activeSize: the worst goes first, slack is kept, and the 
     // What three voters tolerate.
     fleet.watch('one more may fail', () => fleet.plan.slack >= 1);
     fleet.watch('the leader votes', () => fleet.voters.includes(leader) && fleet.leader?.name === leader);
-    await fleet.set('activeSize=3');
+    await fleet.set('activeSize=6');
     await fleet.until('one is removed', 10 * MINUTE_MS, () => fleet.voters.length < 7);
     expect(fleet.voters).toEqual(names(1, 7).filter((name) => name !== down));
+    await fleet.set('activeSize=3');
     await fleet.until('three are left', 40 * MINUTE_MS, () => fleet.voters.length === 3);
     await fleet.always('three are left', 10 * MINUTE_MS, () => fleet.voters.length === 3);
   });
