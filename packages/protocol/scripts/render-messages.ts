@@ -111,7 +111,7 @@ function renderWriteField(field: FieldModel): string {
 
 function readExpression(field: FieldModel): string {
   if (field.type === 'message') return `read${field.ref ?? ''}(r, r.nested(end))`;
-  const value = `r.${kinds[field.type].read}(end)`;
+  const value = field.isWideId ? 'idOf(r.wide64(end))' : `r.${kinds[field.type].read}(end)`;
   return field.type === 'enum' ? `${value} as ${field.ref ?? ''}` : value;
 }
 
@@ -131,6 +131,13 @@ function renderReadField(message: MessageModel, field: FieldModel): string {
   return `case ${tagOf(field)}: ${name} = ${readExpression(field)}; ${cleared} break;`;
 }
 
+function renderResult(fields: readonly FieldModel[]): string {
+  const message = `{ ${fields.map((field) => field.localName).join(', ')} }`;
+  const isWide = fields.filter((field) => field.isWideId).map((field) => `typeof ${field.localName} === 'bigint'`);
+  if (isWide.length === 0) return `return ${message};`;
+  return `const m = ${message}; return ${isWide.join(' || ')} ? withJsonIds(m) : m;`;
+}
+
 function renderDescriptor(field: FieldModel): string {
   const names = `'${field.name}', '${field.jsonName}', '${field.localName}'`;
   const rest = [
@@ -140,7 +147,8 @@ function renderDescriptor(field: FieldModel): string {
     field.type === 'message' ? `messageType: () => ${field.ref ?? ''}` : '',
   ].filter((part) => part !== '');
   const last = rest.length === 0 ? '' : `, { ${rest.join(', ')} }`;
-  return `describeField(${field.number}, ${names}, '${field.type}'${last}),`;
+  // The annotation lets a bundler drop the messages that a program does not use.
+  return `/* @__PURE__ */ describeField(${field.number}, ${names}, '${field.type}'${last}),`;
 }
 
 function renderComment(comment: string | undefined): string {
@@ -203,7 +211,7 @@ export function read${tsName}(r: WireReader, end: number): ${tsName} {
     }
   }
   ${model.recursive ? 'r.leave();' : ''}
-  return { ${fields.map((field) => field.localName).join(', ')} };
+  ${renderResult(fields)}
 }
 
 export const ${tsName}: MessageType<${tsName}> = {
@@ -252,6 +260,7 @@ export function renderPackage(model: PackageModel, others: readonly PackageModel
   return [
     `// Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package ${model.name}.`,
     importOf(body, '../message-type.js', ['describeField', 'type EnumDescriptor', 'type MessageType']),
+    importOf(body, '../wire/ids.js', ['idOf', 'withJsonIds']),
     importOf(body, '../wire/wire-reader.js', ['EMPTY_BYTES', 'WireReader']),
     importOf(body, '../wire/wire-size.js', sizes),
     importOf(body, '../wire/wire-writer.js', ['beginMessage', 'type WireWriter']),

@@ -37,6 +37,8 @@ export interface FieldModel {
   readonly jsonName: string;
   readonly localName: string;
   readonly type: FieldType;
+  /** a `uint64` that is decoded as a bigint instead of saturating */
+  readonly isWideId: boolean;
   readonly repeated: boolean;
   readonly oneof: string | undefined;
   /** of an enum or message field: the TypeScript name of its type */
@@ -99,6 +101,10 @@ function enumName(type: protobuf.Enum): string {
   return type.name === 'Type' ? `${type.parent?.name ?? ''}Type` : type.name;
 }
 
+function isWide(field: protobuf.Field): boolean {
+  return field.options?.['(understudy.wide)'] === true;
+}
+
 function fieldType(field: protobuf.Field): FieldType {
   if (field.resolvedType instanceof protobuf.Enum) return 'enum';
   if (field.resolvedType instanceof protobuf.Type) return 'message';
@@ -106,8 +112,8 @@ function fieldType(field: protobuf.Field): FieldType {
     if (field.type !== 'int64') throw new Error(`${field.fullName}: only an int64 can be exact, this is ${field.type}`);
     return 'exact64';
   }
-  if (field.options?.['(understudy.wide)'] === true) {
-    if (field.type !== 'int64') throw new Error(`${field.fullName}: only an int64 can be wide, this is ${field.type}`);
+  if (isWide(field) && field.type !== 'uint64') {
+    if (field.type !== 'int64') throw new Error(`${field.fullName}: only 64 bits can be wide, this is ${field.type}`);
     return 'wide64';
   }
   switch (field.type) {
@@ -133,6 +139,7 @@ function fieldModel(field: protobuf.Field): FieldModel {
     jsonName: jsonNameOf(field.name),
     localName: localNameOf(field.name),
     type: fieldType(field),
+    isWideId: isWide(field) && field.type === 'uint64',
     repeated: field.repeated,
     oneof: field.partOf?.name,
     ref: resolved instanceof protobuf.Enum ? enumName(resolved) : resolved?.name,

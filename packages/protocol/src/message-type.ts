@@ -4,7 +4,8 @@ import type { WireWriter } from './wire/wire-writer.js';
 /**
  * How the value of a field is represented and sent. `int64` and `uint64` are numbers that saturate at ±(2^53 - 1).
  * `exact64` is an int64 as a bigint. `wide64` is a number, or a bigint if no number has the exact value; its type says
- * `number`, since only a caller that chose such a value gets a bigint.
+ * `number`, since only a caller that chose such a value gets a bigint. The `uint64` ids of members and clusters in
+ * responses are decoded in the same way, since etcd's use all 64 bits.
  */
 export type FieldType =
   | 'bytes'

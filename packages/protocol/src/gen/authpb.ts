@@ -1,5 +1,6 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package authpb.
 import { describeField, type EnumDescriptor, type MessageType } from '../message-type.js';
+
 import { EMPTY_BYTES, WireReader } from '../wire/wire-reader.js';
 import { sizeOfInt32, sizeOfLength, sizeOfString } from '../wire/wire-size.js';
 import { beginMessage, type WireWriter } from '../wire/wire-writer.js';
@@ -54,7 +55,7 @@ export function readUserAddOptions(r: WireReader, end: number): UserAddOptions {
 
 export const UserAddOptions: MessageType<UserAddOptions> = {
   typeName: 'authpb.UserAddOptions',
-  fields: [describeField(1, 'no_password', 'noPassword', 'noPassword', 'bool')],
+  fields: [/* @__PURE__ */ describeField(1, 'no_password', 'noPassword', 'noPassword', 'bool')],
   create(init?: Partial<UserAddOptions>): UserAddOptions {
     return { noPassword: init?.noPassword ?? false };
   },
@@ -144,10 +145,10 @@ export function readUser(r: WireReader, end: number): User {
 export const User: MessageType<User> = {
   typeName: 'authpb.User',
   fields: [
-    describeField(1, 'name', 'name', 'name', 'bytes'),
-    describeField(2, 'password', 'password', 'password', 'bytes'),
-    describeField(3, 'roles', 'roles', 'roles', 'string', { repeated: true }),
-    describeField(4, 'options', 'options', 'options', 'message', { messageType: () => UserAddOptions }),
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'roles', 'roles', 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'options', 'options', 'options', 'message', { messageType: () => UserAddOptions }),
   ],
   create(init?: Partial<User>): User {
     return {
@@ -232,9 +233,9 @@ export function readPermission(r: WireReader, end: number): Permission {
 export const Permission: MessageType<Permission> = {
   typeName: 'authpb.Permission',
   fields: [
-    describeField(1, 'permType', 'permType', 'permType', 'enum', { enumType: PermissionTypeEnum }),
-    describeField(2, 'key', 'key', 'key', 'bytes'),
-    describeField(3, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'permType', 'permType', 'permType', 'enum', { enumType: PermissionTypeEnum }),
+    /* @__PURE__ */ describeField(2, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
   ],
   create(init?: Partial<Permission>): Permission {
     return { permType: init?.permType ?? 0, key: init?.key ?? EMPTY_BYTES, rangeEnd: init?.rangeEnd ?? EMPTY_BYTES };
@@ -304,8 +305,8 @@ export function readRole(r: WireReader, end: number): Role {
 export const Role: MessageType<Role> = {
   typeName: 'authpb.Role',
   fields: [
-    describeField(1, 'name', 'name', 'name', 'bytes'),
-    describeField(2, 'keyPermission', 'keyPermission', 'keyPermission', 'message', {
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'keyPermission', 'keyPermission', 'keyPermission', 'message', {
       repeated: true,
       messageType: () => Permission,
     }),

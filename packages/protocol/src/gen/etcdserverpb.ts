@@ -1,5 +1,6 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package etcdserverpb.
 import { describeField, type EnumDescriptor, type MessageType } from '../message-type.js';
+import { idOf, withJsonIds } from '../wire/ids.js';
 import { EMPTY_BYTES, WireReader } from '../wire/wire-reader.js';
 import {
   sizeOfBigint,
@@ -189,10 +190,10 @@ export function readResponseHeader(r: WireReader, end: number): ResponseHeader {
     const tag = r.tag(end);
     switch (tag) {
       case 8:
-        clusterId = r.uint64(end);
+        clusterId = idOf(r.wide64(end));
         break;
       case 16:
-        memberId = r.uint64(end);
+        memberId = idOf(r.wide64(end));
         break;
       case 24:
         revision = r.int64(end);
@@ -205,16 +206,17 @@ export function readResponseHeader(r: WireReader, end: number): ResponseHeader {
     }
   }
 
-  return { clusterId, memberId, revision, raftTerm };
+  const m = { clusterId, memberId, revision, raftTerm };
+  return typeof clusterId === 'bigint' || typeof memberId === 'bigint' ? withJsonIds(m) : m;
 }
 
 export const ResponseHeader: MessageType<ResponseHeader> = {
   typeName: 'etcdserverpb.ResponseHeader',
   fields: [
-    describeField(1, 'cluster_id', 'clusterId', 'clusterId', 'uint64'),
-    describeField(2, 'member_id', 'memberId', 'memberId', 'uint64'),
-    describeField(3, 'revision', 'revision', 'revision', 'int64'),
-    describeField(4, 'raft_term', 'raftTerm', 'raftTerm', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'cluster_id', 'clusterId', 'clusterId', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'member_id', 'memberId', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'raft_term', 'raftTerm', 'raftTerm', 'uint64'),
   ],
   create(init?: Partial<ResponseHeader>): ResponseHeader {
     return {
@@ -417,19 +419,19 @@ export function readRangeRequest(r: WireReader, end: number): RangeRequest {
 export const RangeRequest: MessageType<RangeRequest> = {
   typeName: 'etcdserverpb.RangeRequest',
   fields: [
-    describeField(1, 'key', 'key', 'key', 'bytes'),
-    describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
-    describeField(3, 'limit', 'limit', 'limit', 'int64'),
-    describeField(4, 'revision', 'revision', 'revision', 'int64'),
-    describeField(5, 'sort_order', 'sortOrder', 'sortOrder', 'enum', { enumType: SortOrderEnum }),
-    describeField(6, 'sort_target', 'sortTarget', 'sortTarget', 'enum', { enumType: SortTargetEnum }),
-    describeField(7, 'serializable', 'serializable', 'serializable', 'bool'),
-    describeField(8, 'keys_only', 'keysOnly', 'keysOnly', 'bool'),
-    describeField(9, 'count_only', 'countOnly', 'countOnly', 'bool'),
-    describeField(10, 'min_mod_revision', 'minModRevision', 'minModRevision', 'int64'),
-    describeField(11, 'max_mod_revision', 'maxModRevision', 'maxModRevision', 'int64'),
-    describeField(12, 'min_create_revision', 'minCreateRevision', 'minCreateRevision', 'int64'),
-    describeField(13, 'max_create_revision', 'maxCreateRevision', 'maxCreateRevision', 'int64'),
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'limit', 'limit', 'limit', 'int64'),
+    /* @__PURE__ */ describeField(4, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(5, 'sort_order', 'sortOrder', 'sortOrder', 'enum', { enumType: SortOrderEnum }),
+    /* @__PURE__ */ describeField(6, 'sort_target', 'sortTarget', 'sortTarget', 'enum', { enumType: SortTargetEnum }),
+    /* @__PURE__ */ describeField(7, 'serializable', 'serializable', 'serializable', 'bool'),
+    /* @__PURE__ */ describeField(8, 'keys_only', 'keysOnly', 'keysOnly', 'bool'),
+    /* @__PURE__ */ describeField(9, 'count_only', 'countOnly', 'countOnly', 'bool'),
+    /* @__PURE__ */ describeField(10, 'min_mod_revision', 'minModRevision', 'minModRevision', 'int64'),
+    /* @__PURE__ */ describeField(11, 'max_mod_revision', 'maxModRevision', 'maxModRevision', 'int64'),
+    /* @__PURE__ */ describeField(12, 'min_create_revision', 'minCreateRevision', 'minCreateRevision', 'int64'),
+    /* @__PURE__ */ describeField(13, 'max_create_revision', 'maxCreateRevision', 'maxCreateRevision', 'int64'),
   ],
   create(init?: Partial<RangeRequest>): RangeRequest {
     return {
@@ -546,11 +548,11 @@ export function readRangeResponse(r: WireReader, end: number): RangeResponse {
 export const RangeResponse: MessageType<RangeResponse> = {
   typeName: 'etcdserverpb.RangeResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'kvs', 'kvs', 'kvs', 'message', { repeated: true, messageType: () => KeyValue }),
-    describeField(3, 'more', 'more', 'more', 'bool'),
-    describeField(4, 'count', 'count', 'count', 'int64'),
-    describeField(1000, 'staleness_ms', 'stalenessMs', 'stalenessMs', 'uint64', { oneof: 'bound' }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'kvs', 'kvs', 'kvs', 'message', { repeated: true, messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(3, 'more', 'more', 'more', 'bool'),
+    /* @__PURE__ */ describeField(4, 'count', 'count', 'count', 'int64'),
+    /* @__PURE__ */ describeField(1000, 'staleness_ms', 'stalenessMs', 'stalenessMs', 'uint64', { oneof: 'bound' }),
   ],
   create(init?: Partial<RangeResponse>): RangeResponse {
     return {
@@ -618,7 +620,7 @@ export function readRangeStreamResponse(r: WireReader, end: number): RangeStream
 export const RangeStreamResponse: MessageType<RangeStreamResponse> = {
   typeName: 'etcdserverpb.RangeStreamResponse',
   fields: [
-    describeField(1, 'range_response', 'rangeResponse', 'rangeResponse', 'message', {
+    /* @__PURE__ */ describeField(1, 'range_response', 'rangeResponse', 'rangeResponse', 'message', {
       messageType: () => RangeResponse,
     }),
   ],
@@ -733,12 +735,12 @@ export function readPutRequest(r: WireReader, end: number): PutRequest {
 export const PutRequest: MessageType<PutRequest> = {
   typeName: 'etcdserverpb.PutRequest',
   fields: [
-    describeField(1, 'key', 'key', 'key', 'bytes'),
-    describeField(2, 'value', 'value', 'value', 'bytes'),
-    describeField(3, 'lease', 'lease', 'lease', 'exact64'),
-    describeField(4, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
-    describeField(5, 'ignore_value', 'ignoreValue', 'ignoreValue', 'bool'),
-    describeField(6, 'ignore_lease', 'ignoreLease', 'ignoreLease', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'lease', 'lease', 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(4, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
+    /* @__PURE__ */ describeField(5, 'ignore_value', 'ignoreValue', 'ignoreValue', 'bool'),
+    /* @__PURE__ */ describeField(6, 'ignore_lease', 'ignoreLease', 'ignoreLease', 'bool'),
   ],
   create(init?: Partial<PutRequest>): PutRequest {
     return {
@@ -816,8 +818,8 @@ export function readPutResponse(r: WireReader, end: number): PutResponse {
 export const PutResponse: MessageType<PutResponse> = {
   typeName: 'etcdserverpb.PutResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'prev_kv', 'prevKv', 'prevKv', 'message', { messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'prev_kv', 'prevKv', 'prevKv', 'message', { messageType: () => KeyValue }),
   ],
   create(init?: Partial<PutResponse>): PutResponse {
     return { header: init?.header, prevKv: init?.prevKv };
@@ -897,9 +899,9 @@ export function readDeleteRangeRequest(r: WireReader, end: number): DeleteRangeR
 export const DeleteRangeRequest: MessageType<DeleteRangeRequest> = {
   typeName: 'etcdserverpb.DeleteRangeRequest',
   fields: [
-    describeField(1, 'key', 'key', 'key', 'bytes'),
-    describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
-    describeField(3, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
   ],
   create(init?: Partial<DeleteRangeRequest>): DeleteRangeRequest {
     return { key: init?.key ?? EMPTY_BYTES, rangeEnd: init?.rangeEnd ?? EMPTY_BYTES, prevKv: init?.prevKv ?? false };
@@ -980,9 +982,12 @@ export function readDeleteRangeResponse(r: WireReader, end: number): DeleteRange
 export const DeleteRangeResponse: MessageType<DeleteRangeResponse> = {
   typeName: 'etcdserverpb.DeleteRangeResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'deleted', 'deleted', 'deleted', 'int64'),
-    describeField(3, 'prev_kvs', 'prevKvs', 'prevKvs', 'message', { repeated: true, messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'deleted', 'deleted', 'deleted', 'int64'),
+    /* @__PURE__ */ describeField(3, 'prev_kvs', 'prevKvs', 'prevKvs', 'message', {
+      repeated: true,
+      messageType: () => KeyValue,
+    }),
   ],
   create(init?: Partial<DeleteRangeResponse>): DeleteRangeResponse {
     return { header: init?.header, deleted: init?.deleted ?? 0, prevKvs: init?.prevKvs ?? [] };
@@ -1087,19 +1092,19 @@ export function readRequestOp(r: WireReader, end: number): RequestOp {
 export const RequestOp: MessageType<RequestOp> = {
   typeName: 'etcdserverpb.RequestOp',
   fields: [
-    describeField(1, 'request_range', 'requestRange', 'requestRange', 'message', {
+    /* @__PURE__ */ describeField(1, 'request_range', 'requestRange', 'requestRange', 'message', {
       oneof: 'request',
       messageType: () => RangeRequest,
     }),
-    describeField(2, 'request_put', 'requestPut', 'requestPut', 'message', {
+    /* @__PURE__ */ describeField(2, 'request_put', 'requestPut', 'requestPut', 'message', {
       oneof: 'request',
       messageType: () => PutRequest,
     }),
-    describeField(3, 'request_delete_range', 'requestDeleteRange', 'requestDeleteRange', 'message', {
+    /* @__PURE__ */ describeField(3, 'request_delete_range', 'requestDeleteRange', 'requestDeleteRange', 'message', {
       oneof: 'request',
       messageType: () => DeleteRangeRequest,
     }),
-    describeField(4, 'request_txn', 'requestTxn', 'requestTxn', 'message', {
+    /* @__PURE__ */ describeField(4, 'request_txn', 'requestTxn', 'requestTxn', 'message', {
       oneof: 'request',
       messageType: () => TxnRequest,
     }),
@@ -1212,19 +1217,19 @@ export function readResponseOp(r: WireReader, end: number): ResponseOp {
 export const ResponseOp: MessageType<ResponseOp> = {
   typeName: 'etcdserverpb.ResponseOp',
   fields: [
-    describeField(1, 'response_range', 'responseRange', 'responseRange', 'message', {
+    /* @__PURE__ */ describeField(1, 'response_range', 'responseRange', 'responseRange', 'message', {
       oneof: 'response',
       messageType: () => RangeResponse,
     }),
-    describeField(2, 'response_put', 'responsePut', 'responsePut', 'message', {
+    /* @__PURE__ */ describeField(2, 'response_put', 'responsePut', 'responsePut', 'message', {
       oneof: 'response',
       messageType: () => PutResponse,
     }),
-    describeField(3, 'response_delete_range', 'responseDeleteRange', 'responseDeleteRange', 'message', {
+    /* @__PURE__ */ describeField(3, 'response_delete_range', 'responseDeleteRange', 'responseDeleteRange', 'message', {
       oneof: 'response',
       messageType: () => DeleteRangeResponse,
     }),
-    describeField(4, 'response_txn', 'responseTxn', 'responseTxn', 'message', {
+    /* @__PURE__ */ describeField(4, 'response_txn', 'responseTxn', 'responseTxn', 'message', {
       oneof: 'response',
       messageType: () => TxnResponse,
     }),
@@ -1394,15 +1399,17 @@ export function readCompare(r: WireReader, end: number): Compare {
 export const Compare: MessageType<Compare> = {
   typeName: 'etcdserverpb.Compare',
   fields: [
-    describeField(1, 'result', 'result', 'result', 'enum', { enumType: CompareResultEnum }),
-    describeField(2, 'target', 'target', 'target', 'enum', { enumType: CompareTargetEnum }),
-    describeField(3, 'key', 'key', 'key', 'bytes'),
-    describeField(4, 'version', 'version', 'version', 'int64', { oneof: 'target_union' }),
-    describeField(5, 'create_revision', 'createRevision', 'createRevision', 'int64', { oneof: 'target_union' }),
-    describeField(6, 'mod_revision', 'modRevision', 'modRevision', 'int64', { oneof: 'target_union' }),
-    describeField(7, 'value', 'value', 'value', 'bytes', { oneof: 'target_union' }),
-    describeField(8, 'lease', 'lease', 'lease', 'exact64', { oneof: 'target_union' }),
-    describeField(64, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'result', 'result', 'result', 'enum', { enumType: CompareResultEnum }),
+    /* @__PURE__ */ describeField(2, 'target', 'target', 'target', 'enum', { enumType: CompareTargetEnum }),
+    /* @__PURE__ */ describeField(3, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'int64', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(5, 'create_revision', 'createRevision', 'createRevision', 'int64', {
+      oneof: 'target_union',
+    }),
+    /* @__PURE__ */ describeField(6, 'mod_revision', 'modRevision', 'modRevision', 'int64', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(7, 'value', 'value', 'value', 'bytes', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(8, 'lease', 'lease', 'lease', 'exact64', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(64, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
   ],
   create(init?: Partial<Compare>): Compare {
     return {
@@ -1495,9 +1502,18 @@ export function readTxnRequest(r: WireReader, end: number): TxnRequest {
 export const TxnRequest: MessageType<TxnRequest> = {
   typeName: 'etcdserverpb.TxnRequest',
   fields: [
-    describeField(1, 'compare', 'compare', 'compare', 'message', { repeated: true, messageType: () => Compare }),
-    describeField(2, 'success', 'success', 'success', 'message', { repeated: true, messageType: () => RequestOp }),
-    describeField(3, 'failure', 'failure', 'failure', 'message', { repeated: true, messageType: () => RequestOp }),
+    /* @__PURE__ */ describeField(1, 'compare', 'compare', 'compare', 'message', {
+      repeated: true,
+      messageType: () => Compare,
+    }),
+    /* @__PURE__ */ describeField(2, 'success', 'success', 'success', 'message', {
+      repeated: true,
+      messageType: () => RequestOp,
+    }),
+    /* @__PURE__ */ describeField(3, 'failure', 'failure', 'failure', 'message', {
+      repeated: true,
+      messageType: () => RequestOp,
+    }),
   ],
   create(init?: Partial<TxnRequest>): TxnRequest {
     return { compare: init?.compare ?? [], success: init?.success ?? [], failure: init?.failure ?? [] };
@@ -1578,9 +1594,9 @@ export function readTxnResponse(r: WireReader, end: number): TxnResponse {
 export const TxnResponse: MessageType<TxnResponse> = {
   typeName: 'etcdserverpb.TxnResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'succeeded', 'succeeded', 'succeeded', 'bool'),
-    describeField(3, 'responses', 'responses', 'responses', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'succeeded', 'succeeded', 'succeeded', 'bool'),
+    /* @__PURE__ */ describeField(3, 'responses', 'responses', 'responses', 'message', {
       repeated: true,
       messageType: () => ResponseOp,
     }),
@@ -1653,8 +1669,8 @@ export function readCompactionRequest(r: WireReader, end: number): CompactionReq
 export const CompactionRequest: MessageType<CompactionRequest> = {
   typeName: 'etcdserverpb.CompactionRequest',
   fields: [
-    describeField(1, 'revision', 'revision', 'revision', 'int64'),
-    describeField(2, 'physical', 'physical', 'physical', 'bool'),
+    /* @__PURE__ */ describeField(1, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(2, 'physical', 'physical', 'physical', 'bool'),
   ],
   create(init?: Partial<CompactionRequest>): CompactionRequest {
     return { revision: init?.revision ?? 0, physical: init?.physical ?? false };
@@ -1713,7 +1729,9 @@ export function readCompactionResponse(r: WireReader, end: number): CompactionRe
 
 export const CompactionResponse: MessageType<CompactionResponse> = {
   typeName: 'etcdserverpb.CompactionResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<CompactionResponse>): CompactionResponse {
     return { header: init?.header };
   },
@@ -1800,15 +1818,15 @@ export function readWatchRequest(r: WireReader, end: number): WatchRequest {
 export const WatchRequest: MessageType<WatchRequest> = {
   typeName: 'etcdserverpb.WatchRequest',
   fields: [
-    describeField(1, 'create_request', 'createRequest', 'createRequest', 'message', {
+    /* @__PURE__ */ describeField(1, 'create_request', 'createRequest', 'createRequest', 'message', {
       oneof: 'request_union',
       messageType: () => WatchCreateRequest,
     }),
-    describeField(2, 'cancel_request', 'cancelRequest', 'cancelRequest', 'message', {
+    /* @__PURE__ */ describeField(2, 'cancel_request', 'cancelRequest', 'cancelRequest', 'message', {
       oneof: 'request_union',
       messageType: () => WatchCancelRequest,
     }),
-    describeField(3, 'progress_request', 'progressRequest', 'progressRequest', 'message', {
+    /* @__PURE__ */ describeField(3, 'progress_request', 'progressRequest', 'progressRequest', 'message', {
       oneof: 'request_union',
       messageType: () => WatchProgressRequest,
     }),
@@ -1955,14 +1973,17 @@ export function readWatchCreateRequest(r: WireReader, end: number): WatchCreateR
 export const WatchCreateRequest: MessageType<WatchCreateRequest> = {
   typeName: 'etcdserverpb.WatchCreateRequest',
   fields: [
-    describeField(1, 'key', 'key', 'key', 'bytes'),
-    describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
-    describeField(3, 'start_revision', 'startRevision', 'startRevision', 'int64'),
-    describeField(4, 'progress_notify', 'progressNotify', 'progressNotify', 'bool'),
-    describeField(5, 'filters', 'filters', 'filters', 'enum', { repeated: true, enumType: FilterTypeEnum }),
-    describeField(6, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
-    describeField(7, 'watch_id', 'watchId', 'watchId', 'wide64'),
-    describeField(8, 'fragment', 'fragment', 'fragment', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'start_revision', 'startRevision', 'startRevision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'progress_notify', 'progressNotify', 'progressNotify', 'bool'),
+    /* @__PURE__ */ describeField(5, 'filters', 'filters', 'filters', 'enum', {
+      repeated: true,
+      enumType: FilterTypeEnum,
+    }),
+    /* @__PURE__ */ describeField(6, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
+    /* @__PURE__ */ describeField(7, 'watch_id', 'watchId', 'watchId', 'wide64'),
+    /* @__PURE__ */ describeField(8, 'fragment', 'fragment', 'fragment', 'bool'),
   ],
   create(init?: Partial<WatchCreateRequest>): WatchCreateRequest {
     return {
@@ -2029,7 +2050,7 @@ export function readWatchCancelRequest(r: WireReader, end: number): WatchCancelR
 
 export const WatchCancelRequest: MessageType<WatchCancelRequest> = {
   typeName: 'etcdserverpb.WatchCancelRequest',
-  fields: [describeField(1, 'watch_id', 'watchId', 'watchId', 'wide64')],
+  fields: [/* @__PURE__ */ describeField(1, 'watch_id', 'watchId', 'watchId', 'wide64')],
   create(init?: Partial<WatchCancelRequest>): WatchCancelRequest {
     return { watchId: init?.watchId ?? 0 };
   },
@@ -2202,14 +2223,17 @@ export function readWatchResponse(r: WireReader, end: number): WatchResponse {
 export const WatchResponse: MessageType<WatchResponse> = {
   typeName: 'etcdserverpb.WatchResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'watch_id', 'watchId', 'watchId', 'wide64'),
-    describeField(3, 'created', 'created', 'created', 'bool'),
-    describeField(4, 'canceled', 'canceled', 'canceled', 'bool'),
-    describeField(5, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
-    describeField(6, 'cancel_reason', 'cancelReason', 'cancelReason', 'string'),
-    describeField(7, 'fragment', 'fragment', 'fragment', 'bool'),
-    describeField(11, 'events', 'events', 'events', 'message', { repeated: true, messageType: () => Event }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'watch_id', 'watchId', 'watchId', 'wide64'),
+    /* @__PURE__ */ describeField(3, 'created', 'created', 'created', 'bool'),
+    /* @__PURE__ */ describeField(4, 'canceled', 'canceled', 'canceled', 'bool'),
+    /* @__PURE__ */ describeField(5, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
+    /* @__PURE__ */ describeField(6, 'cancel_reason', 'cancelReason', 'cancelReason', 'string'),
+    /* @__PURE__ */ describeField(7, 'fragment', 'fragment', 'fragment', 'bool'),
+    /* @__PURE__ */ describeField(11, 'events', 'events', 'events', 'message', {
+      repeated: true,
+      messageType: () => Event,
+    }),
   ],
   create(init?: Partial<WatchResponse>): WatchResponse {
     return {
@@ -2288,7 +2312,10 @@ export function readLeaseGrantRequest(r: WireReader, end: number): LeaseGrantReq
 
 export const LeaseGrantRequest: MessageType<LeaseGrantRequest> = {
   typeName: 'etcdserverpb.LeaseGrantRequest',
-  fields: [describeField(1, 'TTL', 'TTL', 'ttl', 'int64'), describeField(2, 'ID', 'ID', 'id', 'exact64')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'TTL', 'TTL', 'ttl', 'int64'),
+    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
+  ],
   create(init?: Partial<LeaseGrantRequest>): LeaseGrantRequest {
     return { ttl: init?.ttl ?? 0, id: init?.id ?? 0n };
   },
@@ -2377,10 +2404,10 @@ export function readLeaseGrantResponse(r: WireReader, end: number): LeaseGrantRe
 export const LeaseGrantResponse: MessageType<LeaseGrantResponse> = {
   typeName: 'etcdserverpb.LeaseGrantResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'ID', 'ID', 'id', 'exact64'),
-    describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
-    describeField(4, 'error', 'error', 'error', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
+    /* @__PURE__ */ describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
+    /* @__PURE__ */ describeField(4, 'error', 'error', 'error', 'string'),
   ],
   create(init?: Partial<LeaseGrantResponse>): LeaseGrantResponse {
     return { header: init?.header, id: init?.id ?? 0n, ttl: init?.ttl ?? 0, error: init?.error ?? '' };
@@ -2438,7 +2465,7 @@ export function readLeaseRevokeRequest(r: WireReader, end: number): LeaseRevokeR
 
 export const LeaseRevokeRequest: MessageType<LeaseRevokeRequest> = {
   typeName: 'etcdserverpb.LeaseRevokeRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'exact64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64')],
   create(init?: Partial<LeaseRevokeRequest>): LeaseRevokeRequest {
     return { id: init?.id ?? 0n };
   },
@@ -2496,7 +2523,9 @@ export function readLeaseRevokeResponse(r: WireReader, end: number): LeaseRevoke
 
 export const LeaseRevokeResponse: MessageType<LeaseRevokeResponse> = {
   typeName: 'etcdserverpb.LeaseRevokeResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<LeaseRevokeResponse>): LeaseRevokeResponse {
     return { header: init?.header };
   },
@@ -2564,8 +2593,8 @@ export function readLeaseCheckpoint(r: WireReader, end: number): LeaseCheckpoint
 export const LeaseCheckpoint: MessageType<LeaseCheckpoint> = {
   typeName: 'etcdserverpb.LeaseCheckpoint',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'exact64'),
-    describeField(2, 'remaining_TTL', 'remainingTTL', 'remainingTtl', 'int64'),
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64'),
+    /* @__PURE__ */ describeField(2, 'remaining_TTL', 'remainingTTL', 'remainingTtl', 'int64'),
   ],
   create(init?: Partial<LeaseCheckpoint>): LeaseCheckpoint {
     return { id: init?.id ?? 0n, remainingTtl: init?.remainingTtl ?? 0 };
@@ -2625,7 +2654,7 @@ export function readLeaseCheckpointRequest(r: WireReader, end: number): LeaseChe
 export const LeaseCheckpointRequest: MessageType<LeaseCheckpointRequest> = {
   typeName: 'etcdserverpb.LeaseCheckpointRequest',
   fields: [
-    describeField(1, 'checkpoints', 'checkpoints', 'checkpoints', 'message', {
+    /* @__PURE__ */ describeField(1, 'checkpoints', 'checkpoints', 'checkpoints', 'message', {
       repeated: true,
       messageType: () => LeaseCheckpoint,
     }),
@@ -2687,7 +2716,9 @@ export function readLeaseCheckpointResponse(r: WireReader, end: number): LeaseCh
 
 export const LeaseCheckpointResponse: MessageType<LeaseCheckpointResponse> = {
   typeName: 'etcdserverpb.LeaseCheckpointResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<LeaseCheckpointResponse>): LeaseCheckpointResponse {
     return { header: init?.header };
   },
@@ -2744,7 +2775,7 @@ export function readLeaseKeepAliveRequest(r: WireReader, end: number): LeaseKeep
 
 export const LeaseKeepAliveRequest: MessageType<LeaseKeepAliveRequest> = {
   typeName: 'etcdserverpb.LeaseKeepAliveRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'exact64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64')],
   create(init?: Partial<LeaseKeepAliveRequest>): LeaseKeepAliveRequest {
     return { id: init?.id ?? 0n };
   },
@@ -2824,9 +2855,9 @@ export function readLeaseKeepAliveResponse(r: WireReader, end: number): LeaseKee
 export const LeaseKeepAliveResponse: MessageType<LeaseKeepAliveResponse> = {
   typeName: 'etcdserverpb.LeaseKeepAliveResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'ID', 'ID', 'id', 'exact64'),
-    describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
+    /* @__PURE__ */ describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
   ],
   create(init?: Partial<LeaseKeepAliveResponse>): LeaseKeepAliveResponse {
     return { header: init?.header, id: init?.id ?? 0n, ttl: init?.ttl ?? 0 };
@@ -2894,7 +2925,10 @@ export function readLeaseTimeToLiveRequest(r: WireReader, end: number): LeaseTim
 
 export const LeaseTimeToLiveRequest: MessageType<LeaseTimeToLiveRequest> = {
   typeName: 'etcdserverpb.LeaseTimeToLiveRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'exact64'), describeField(2, 'keys', 'keys', 'keys', 'bool')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64'),
+    /* @__PURE__ */ describeField(2, 'keys', 'keys', 'keys', 'bool'),
+  ],
   create(init?: Partial<LeaseTimeToLiveRequest>): LeaseTimeToLiveRequest {
     return { id: init?.id ?? 0n, keys: init?.keys ?? false };
   },
@@ -2994,11 +3028,11 @@ export function readLeaseTimeToLiveResponse(r: WireReader, end: number): LeaseTi
 export const LeaseTimeToLiveResponse: MessageType<LeaseTimeToLiveResponse> = {
   typeName: 'etcdserverpb.LeaseTimeToLiveResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'ID', 'ID', 'id', 'exact64'),
-    describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
-    describeField(4, 'grantedTTL', 'grantedTTL', 'grantedTtl', 'int64'),
-    describeField(5, 'keys', 'keys', 'keys', 'bytes', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
+    /* @__PURE__ */ describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
+    /* @__PURE__ */ describeField(4, 'grantedTTL', 'grantedTTL', 'grantedTtl', 'int64'),
+    /* @__PURE__ */ describeField(5, 'keys', 'keys', 'keys', 'bytes', { repeated: true }),
   ],
   create(init?: Partial<LeaseTimeToLiveResponse>): LeaseTimeToLiveResponse {
     return {
@@ -3102,7 +3136,7 @@ export function readLeaseStatus(r: WireReader, end: number): LeaseStatus {
 
 export const LeaseStatus: MessageType<LeaseStatus> = {
   typeName: 'etcdserverpb.LeaseStatus',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'exact64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64')],
   create(init?: Partial<LeaseStatus>): LeaseStatus {
     return { id: init?.id ?? 0n };
   },
@@ -3172,8 +3206,11 @@ export function readLeaseLeasesResponse(r: WireReader, end: number): LeaseLeases
 export const LeaseLeasesResponse: MessageType<LeaseLeasesResponse> = {
   typeName: 'etcdserverpb.LeaseLeasesResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'leases', 'leases', 'leases', 'message', { repeated: true, messageType: () => LeaseStatus }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'leases', 'leases', 'leases', 'message', {
+      repeated: true,
+      messageType: () => LeaseStatus,
+    }),
   ],
   create(init?: Partial<LeaseLeasesResponse>): LeaseLeasesResponse {
     return { header: init?.header, leases: init?.leases ?? [] };
@@ -3249,7 +3286,7 @@ export function readMember(r: WireReader, end: number): Member {
     const tag = r.tag(end);
     switch (tag) {
       case 8:
-        id = r.uint64(end);
+        id = idOf(r.wide64(end));
         break;
       case 18:
         name = r.string(end);
@@ -3268,17 +3305,18 @@ export function readMember(r: WireReader, end: number): Member {
     }
   }
 
-  return { id, name, peerUrls, clientUrls, isLearner };
+  const m = { id, name, peerUrls, clientUrls, isLearner };
+  return typeof id === 'bigint' ? withJsonIds(m) : m;
 }
 
 export const Member: MessageType<Member> = {
   typeName: 'etcdserverpb.Member',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    describeField(2, 'name', 'name', 'name', 'string'),
-    describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    describeField(5, 'isLearner', 'isLearner', 'isLearner', 'bool'),
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'isLearner', 'isLearner', 'isLearner', 'bool'),
   ],
   create(init?: Partial<Member>): Member {
     return {
@@ -3364,9 +3402,9 @@ export function readMemberAddRequest(r: WireReader, end: number): MemberAddReque
 export const MemberAddRequest: MessageType<MemberAddRequest> = {
   typeName: 'etcdserverpb.MemberAddRequest',
   fields: [
-    describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(2, 'isLearner', 'isLearner', 'isLearner', 'bool'),
-    describeField(1000, 'name', 'name', 'name', 'string', { oneof: '_name' }),
+    /* @__PURE__ */ describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'isLearner', 'isLearner', 'isLearner', 'bool'),
+    /* @__PURE__ */ describeField(1000, 'name', 'name', 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<MemberAddRequest>): MemberAddRequest {
     return { peerUrls: init?.peerUrls ?? [], isLearner: init?.isLearner ?? false, name: init?.name };
@@ -3448,9 +3486,12 @@ export function readMemberAddResponse(r: WireReader, end: number): MemberAddResp
 export const MemberAddResponse: MessageType<MemberAddResponse> = {
   typeName: 'etcdserverpb.MemberAddResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'member', 'member', 'member', 'message', { messageType: () => Member }),
-    describeField(3, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'member', 'member', 'member', 'message', { messageType: () => Member }),
+    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => Member,
+    }),
   ],
   create(init?: Partial<MemberAddResponse>): MemberAddResponse {
     return { header: init?.header, member: init?.member, members: init?.members ?? [] };
@@ -3508,7 +3549,7 @@ export function readMemberRemoveRequest(r: WireReader, end: number): MemberRemov
 
 export const MemberRemoveRequest: MessageType<MemberRemoveRequest> = {
   typeName: 'etcdserverpb.MemberRemoveRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
   create(init?: Partial<MemberRemoveRequest>): MemberRemoveRequest {
     return { id: init?.id ?? 0 };
   },
@@ -3578,8 +3619,11 @@ export function readMemberRemoveResponse(r: WireReader, end: number): MemberRemo
 export const MemberRemoveResponse: MessageType<MemberRemoveResponse> = {
   typeName: 'etcdserverpb.MemberRemoveResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => Member,
+    }),
   ],
   create(init?: Partial<MemberRemoveResponse>): MemberRemoveResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -3648,8 +3692,8 @@ export function readMemberUpdateRequest(r: WireReader, end: number): MemberUpdat
 export const MemberUpdateRequest: MessageType<MemberUpdateRequest> = {
   typeName: 'etcdserverpb.MemberUpdateRequest',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    describeField(2, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
   ],
   create(init?: Partial<MemberUpdateRequest>): MemberUpdateRequest {
     return { id: init?.id ?? 0, peerUrls: init?.peerUrls ?? [] };
@@ -3720,8 +3764,11 @@ export function readMemberUpdateResponse(r: WireReader, end: number): MemberUpda
 export const MemberUpdateResponse: MessageType<MemberUpdateResponse> = {
   typeName: 'etcdserverpb.MemberUpdateResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => Member,
+    }),
   ],
   create(init?: Partial<MemberUpdateResponse>): MemberUpdateResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -3780,7 +3827,7 @@ export function readMemberListRequest(r: WireReader, end: number): MemberListReq
 
 export const MemberListRequest: MessageType<MemberListRequest> = {
   typeName: 'etcdserverpb.MemberListRequest',
-  fields: [describeField(1, 'linearizable', 'linearizable', 'linearizable', 'bool')],
+  fields: [/* @__PURE__ */ describeField(1, 'linearizable', 'linearizable', 'linearizable', 'bool')],
   create(init?: Partial<MemberListRequest>): MemberListRequest {
     return { linearizable: init?.linearizable ?? false };
   },
@@ -3850,8 +3897,11 @@ export function readMemberListResponse(r: WireReader, end: number): MemberListRe
 export const MemberListResponse: MessageType<MemberListResponse> = {
   typeName: 'etcdserverpb.MemberListResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => Member,
+    }),
   ],
   create(init?: Partial<MemberListResponse>): MemberListResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -3909,7 +3959,7 @@ export function readMemberPromoteRequest(r: WireReader, end: number): MemberProm
 
 export const MemberPromoteRequest: MessageType<MemberPromoteRequest> = {
   typeName: 'etcdserverpb.MemberPromoteRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
   create(init?: Partial<MemberPromoteRequest>): MemberPromoteRequest {
     return { id: init?.id ?? 0 };
   },
@@ -3979,8 +4029,11 @@ export function readMemberPromoteResponse(r: WireReader, end: number): MemberPro
 export const MemberPromoteResponse: MessageType<MemberPromoteResponse> = {
   typeName: 'etcdserverpb.MemberPromoteResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => Member,
+    }),
   ],
   create(init?: Partial<MemberPromoteResponse>): MemberPromoteResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -4060,9 +4113,9 @@ export function readAlarmRequest(r: WireReader, end: number): AlarmRequest {
 export const AlarmRequest: MessageType<AlarmRequest> = {
   typeName: 'etcdserverpb.AlarmRequest',
   fields: [
-    describeField(1, 'action', 'action', 'action', 'enum', { enumType: AlarmActionEnum }),
-    describeField(2, 'memberID', 'memberID', 'memberId', 'uint64'),
-    describeField(3, 'alarm', 'alarm', 'alarm', 'enum', { enumType: AlarmTypeEnum }),
+    /* @__PURE__ */ describeField(1, 'action', 'action', 'action', 'enum', { enumType: AlarmActionEnum }),
+    /* @__PURE__ */ describeField(2, 'memberID', 'memberID', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'alarm', 'alarm', 'alarm', 'enum', { enumType: AlarmTypeEnum }),
   ],
   create(init?: Partial<AlarmRequest>): AlarmRequest {
     return { action: init?.action ?? 0, memberId: init?.memberId ?? 0, alarm: init?.alarm ?? 0 };
@@ -4115,7 +4168,7 @@ export function readAlarmMember(r: WireReader, end: number): AlarmMember {
     const tag = r.tag(end);
     switch (tag) {
       case 8:
-        memberId = r.uint64(end);
+        memberId = idOf(r.wide64(end));
         break;
       case 16:
         alarm = r.int32(end) as AlarmType;
@@ -4125,14 +4178,15 @@ export function readAlarmMember(r: WireReader, end: number): AlarmMember {
     }
   }
 
-  return { memberId, alarm };
+  const m = { memberId, alarm };
+  return typeof memberId === 'bigint' ? withJsonIds(m) : m;
 }
 
 export const AlarmMember: MessageType<AlarmMember> = {
   typeName: 'etcdserverpb.AlarmMember',
   fields: [
-    describeField(1, 'memberID', 'memberID', 'memberId', 'uint64'),
-    describeField(2, 'alarm', 'alarm', 'alarm', 'enum', { enumType: AlarmTypeEnum }),
+    /* @__PURE__ */ describeField(1, 'memberID', 'memberID', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'alarm', 'alarm', 'alarm', 'enum', { enumType: AlarmTypeEnum }),
   ],
   create(init?: Partial<AlarmMember>): AlarmMember {
     return { memberId: init?.memberId ?? 0, alarm: init?.alarm ?? 0 };
@@ -4203,8 +4257,11 @@ export function readAlarmResponse(r: WireReader, end: number): AlarmResponse {
 export const AlarmResponse: MessageType<AlarmResponse> = {
   typeName: 'etcdserverpb.AlarmResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'alarms', 'alarms', 'alarms', 'message', { repeated: true, messageType: () => AlarmMember }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'alarms', 'alarms', 'alarms', 'message', {
+      repeated: true,
+      messageType: () => AlarmMember,
+    }),
   ],
   create(init?: Partial<AlarmResponse>): AlarmResponse {
     return { header: init?.header, alarms: init?.alarms ?? [] };
@@ -4303,7 +4360,9 @@ export function readDefragmentResponse(r: WireReader, end: number): DefragmentRe
 
 export const DefragmentResponse: MessageType<DefragmentResponse> = {
   typeName: 'etcdserverpb.DefragmentResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<DefragmentResponse>): DefragmentResponse {
     return { header: init?.header };
   },
@@ -4360,7 +4419,7 @@ export function readMoveLeaderRequest(r: WireReader, end: number): MoveLeaderReq
 
 export const MoveLeaderRequest: MessageType<MoveLeaderRequest> = {
   typeName: 'etcdserverpb.MoveLeaderRequest',
-  fields: [describeField(1, 'targetID', 'targetID', 'targetId', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'targetID', 'targetID', 'targetId', 'uint64')],
   create(init?: Partial<MoveLeaderRequest>): MoveLeaderRequest {
     return { targetId: init?.targetId ?? 0 };
   },
@@ -4418,7 +4477,9 @@ export function readMoveLeaderResponse(r: WireReader, end: number): MoveLeaderRe
 
 export const MoveLeaderResponse: MessageType<MoveLeaderResponse> = {
   typeName: 'etcdserverpb.MoveLeaderResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<MoveLeaderResponse>): MoveLeaderResponse {
     return { header: init?.header };
   },
@@ -4527,8 +4588,8 @@ export function readHashResponse(r: WireReader, end: number): HashResponse {
 export const HashResponse: MessageType<HashResponse> = {
   typeName: 'etcdserverpb.HashResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'hash', 'hash', 'hash', 'uint32'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'hash', 'hash', 'hash', 'uint32'),
   ],
   create(init?: Partial<HashResponse>): HashResponse {
     return { header: init?.header, hash: init?.hash ?? 0 };
@@ -4587,7 +4648,7 @@ export function readHashKVRequest(r: WireReader, end: number): HashKVRequest {
 
 export const HashKVRequest: MessageType<HashKVRequest> = {
   typeName: 'etcdserverpb.HashKVRequest',
-  fields: [describeField(1, 'revision', 'revision', 'revision', 'int64')],
+  fields: [/* @__PURE__ */ describeField(1, 'revision', 'revision', 'revision', 'int64')],
   create(init?: Partial<HashKVRequest>): HashKVRequest {
     return { revision: init?.revision ?? 0 };
   },
@@ -4677,10 +4738,10 @@ export function readHashKVResponse(r: WireReader, end: number): HashKVResponse {
 export const HashKVResponse: MessageType<HashKVResponse> = {
   typeName: 'etcdserverpb.HashKVResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'hash', 'hash', 'hash', 'uint32'),
-    describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
-    describeField(4, 'hash_revision', 'hashRevision', 'hashRevision', 'int64'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'hash', 'hash', 'hash', 'uint32'),
+    /* @__PURE__ */ describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'hash_revision', 'hashRevision', 'hashRevision', 'int64'),
   ],
   create(init?: Partial<HashKVResponse>): HashKVResponse {
     return {
@@ -4817,10 +4878,10 @@ export function readSnapshotResponse(r: WireReader, end: number): SnapshotRespon
 export const SnapshotResponse: MessageType<SnapshotResponse> = {
   typeName: 'etcdserverpb.SnapshotResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'remaining_bytes', 'remainingBytes', 'remainingBytes', 'uint64'),
-    describeField(3, 'blob', 'blob', 'blob', 'bytes'),
-    describeField(4, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'remaining_bytes', 'remainingBytes', 'remainingBytes', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'blob', 'blob', 'blob', 'bytes'),
+    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'string'),
   ],
   create(init?: Partial<SnapshotResponse>): SnapshotResponse {
     return {
@@ -4894,8 +4955,8 @@ export function readDowngradeRequest(r: WireReader, end: number): DowngradeReque
 export const DowngradeRequest: MessageType<DowngradeRequest> = {
   typeName: 'etcdserverpb.DowngradeRequest',
   fields: [
-    describeField(1, 'action', 'action', 'action', 'enum', { enumType: DowngradeActionEnum }),
-    describeField(2, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(1, 'action', 'action', 'action', 'enum', { enumType: DowngradeActionEnum }),
+    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
   ],
   create(init?: Partial<DowngradeRequest>): DowngradeRequest {
     return { action: init?.action ?? 0, version: init?.version ?? '' };
@@ -4965,8 +5026,8 @@ export function readDowngradeResponse(r: WireReader, end: number): DowngradeResp
 export const DowngradeResponse: MessageType<DowngradeResponse> = {
   typeName: 'etcdserverpb.DowngradeResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
   ],
   create(init?: Partial<DowngradeResponse>): DowngradeResponse {
     return { header: init?.header, version: init?.version ?? '' };
@@ -5153,7 +5214,7 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
         dbSize = r.int64(end);
         break;
       case 32:
-        leader = r.uint64(end);
+        leader = idOf(r.wide64(end));
         break;
       case 40:
         raftIndex = r.uint64(end);
@@ -5187,7 +5248,7 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
     }
   }
 
-  return {
+  const m = {
     header,
     version,
     dbSize,
@@ -5202,24 +5263,25 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
     dbSizeQuota,
     downgradeInfo,
   };
+  return typeof leader === 'bigint' ? withJsonIds(m) : m;
 }
 
 export const StatusResponse: MessageType<StatusResponse> = {
   typeName: 'etcdserverpb.StatusResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'version', 'version', 'version', 'string'),
-    describeField(3, 'dbSize', 'dbSize', 'dbSize', 'int64'),
-    describeField(4, 'leader', 'leader', 'leader', 'uint64'),
-    describeField(5, 'raftIndex', 'raftIndex', 'raftIndex', 'uint64'),
-    describeField(6, 'raftTerm', 'raftTerm', 'raftTerm', 'uint64'),
-    describeField(7, 'raftAppliedIndex', 'raftAppliedIndex', 'raftAppliedIndex', 'uint64'),
-    describeField(8, 'errors', 'errors', 'errors', 'string', { repeated: true }),
-    describeField(9, 'dbSizeInUse', 'dbSizeInUse', 'dbSizeInUse', 'int64'),
-    describeField(10, 'isLearner', 'isLearner', 'isLearner', 'bool'),
-    describeField(11, 'storageVersion', 'storageVersion', 'storageVersion', 'string'),
-    describeField(12, 'dbSizeQuota', 'dbSizeQuota', 'dbSizeQuota', 'int64'),
-    describeField(13, 'downgradeInfo', 'downgradeInfo', 'downgradeInfo', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(3, 'dbSize', 'dbSize', 'dbSize', 'int64'),
+    /* @__PURE__ */ describeField(4, 'leader', 'leader', 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'raftIndex', 'raftIndex', 'raftIndex', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'raftTerm', 'raftTerm', 'raftTerm', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'raftAppliedIndex', 'raftAppliedIndex', 'raftAppliedIndex', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'errors', 'errors', 'errors', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'dbSizeInUse', 'dbSizeInUse', 'dbSizeInUse', 'int64'),
+    /* @__PURE__ */ describeField(10, 'isLearner', 'isLearner', 'isLearner', 'bool'),
+    /* @__PURE__ */ describeField(11, 'storageVersion', 'storageVersion', 'storageVersion', 'string'),
+    /* @__PURE__ */ describeField(12, 'dbSizeQuota', 'dbSizeQuota', 'dbSizeQuota', 'int64'),
+    /* @__PURE__ */ describeField(13, 'downgradeInfo', 'downgradeInfo', 'downgradeInfo', 'message', {
       messageType: () => DowngradeInfo,
     }),
   ],
@@ -5304,8 +5366,8 @@ export function readDowngradeInfo(r: WireReader, end: number): DowngradeInfo {
 export const DowngradeInfo: MessageType<DowngradeInfo> = {
   typeName: 'etcdserverpb.DowngradeInfo',
   fields: [
-    describeField(1, 'enabled', 'enabled', 'enabled', 'bool'),
-    describeField(2, 'targetVersion', 'targetVersion', 'targetVersion', 'string'),
+    /* @__PURE__ */ describeField(1, 'enabled', 'enabled', 'enabled', 'bool'),
+    /* @__PURE__ */ describeField(2, 'targetVersion', 'targetVersion', 'targetVersion', 'string'),
   ],
   create(init?: Partial<DowngradeInfo>): DowngradeInfo {
     return { enabled: init?.enabled ?? false, targetVersion: init?.targetVersion ?? '' };
@@ -5404,7 +5466,9 @@ export function readAuthEnableResponse(r: WireReader, end: number): AuthEnableRe
 
 export const AuthEnableResponse: MessageType<AuthEnableResponse> = {
   typeName: 'etcdserverpb.AuthEnableResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthEnableResponse>): AuthEnableResponse {
     return { header: init?.header };
   },
@@ -5502,7 +5566,9 @@ export function readAuthDisableResponse(r: WireReader, end: number): AuthDisable
 
 export const AuthDisableResponse: MessageType<AuthDisableResponse> = {
   typeName: 'etcdserverpb.AuthDisableResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthDisableResponse>): AuthDisableResponse {
     return { header: init?.header };
   },
@@ -5621,9 +5687,9 @@ export function readAuthStatusResponse(r: WireReader, end: number): AuthStatusRe
 export const AuthStatusResponse: MessageType<AuthStatusResponse> = {
   typeName: 'etcdserverpb.AuthStatusResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'enabled', 'enabled', 'enabled', 'bool'),
-    describeField(3, 'authRevision', 'authRevision', 'authRevision', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'enabled', 'enabled', 'enabled', 'bool'),
+    /* @__PURE__ */ describeField(3, 'authRevision', 'authRevision', 'authRevision', 'uint64'),
   ],
   create(init?: Partial<AuthStatusResponse>): AuthStatusResponse {
     return { header: init?.header, enabled: init?.enabled ?? false, authRevision: init?.authRevision ?? 0 };
@@ -5692,8 +5758,8 @@ export function readAuthenticateRequest(r: WireReader, end: number): Authenticat
 export const AuthenticateRequest: MessageType<AuthenticateRequest> = {
   typeName: 'etcdserverpb.AuthenticateRequest',
   fields: [
-    describeField(1, 'name', 'name', 'name', 'string'),
-    describeField(2, 'password', 'password', 'password', 'string'),
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
   ],
   create(init?: Partial<AuthenticateRequest>): AuthenticateRequest {
     return { name: init?.name ?? '', password: init?.password ?? '' };
@@ -5764,8 +5830,8 @@ export function readAuthenticateResponse(r: WireReader, end: number): Authentica
 export const AuthenticateResponse: MessageType<AuthenticateResponse> = {
   typeName: 'etcdserverpb.AuthenticateResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'token', 'token', 'token', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'token', 'token', 'token', 'string'),
   ],
   create(init?: Partial<AuthenticateResponse>): AuthenticateResponse {
     return { header: init?.header, token: init?.token ?? '' };
@@ -5856,10 +5922,10 @@ export function readAuthUserAddRequest(r: WireReader, end: number): AuthUserAddR
 export const AuthUserAddRequest: MessageType<AuthUserAddRequest> = {
   typeName: 'etcdserverpb.AuthUserAddRequest',
   fields: [
-    describeField(1, 'name', 'name', 'name', 'string'),
-    describeField(2, 'password', 'password', 'password', 'string'),
-    describeField(3, 'options', 'options', 'options', 'message', { messageType: () => UserAddOptions }),
-    describeField(4, 'hashedPassword', 'hashedPassword', 'hashedPassword', 'string'),
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
+    /* @__PURE__ */ describeField(3, 'options', 'options', 'options', 'message', { messageType: () => UserAddOptions }),
+    /* @__PURE__ */ describeField(4, 'hashedPassword', 'hashedPassword', 'hashedPassword', 'string'),
   ],
   create(init?: Partial<AuthUserAddRequest>): AuthUserAddRequest {
     return {
@@ -5923,7 +5989,9 @@ export function readAuthUserAddResponse(r: WireReader, end: number): AuthUserAdd
 
 export const AuthUserAddResponse: MessageType<AuthUserAddResponse> = {
   typeName: 'etcdserverpb.AuthUserAddResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthUserAddResponse>): AuthUserAddResponse {
     return { header: init?.header };
   },
@@ -5980,7 +6048,7 @@ export function readAuthUserGetRequest(r: WireReader, end: number): AuthUserGetR
 
 export const AuthUserGetRequest: MessageType<AuthUserGetRequest> = {
   typeName: 'etcdserverpb.AuthUserGetRequest',
-  fields: [describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
   create(init?: Partial<AuthUserGetRequest>): AuthUserGetRequest {
     return { name: init?.name ?? '' };
   },
@@ -6049,8 +6117,8 @@ export function readAuthUserGetResponse(r: WireReader, end: number): AuthUserGet
 export const AuthUserGetResponse: MessageType<AuthUserGetResponse> = {
   typeName: 'etcdserverpb.AuthUserGetResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'roles', 'roles', 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'roles', 'roles', 'roles', 'string', { repeated: true }),
   ],
   create(init?: Partial<AuthUserGetResponse>): AuthUserGetResponse {
     return { header: init?.header, roles: init?.roles ?? [] };
@@ -6160,8 +6228,8 @@ export function readAuthUserListResponse(r: WireReader, end: number): AuthUserLi
 export const AuthUserListResponse: MessageType<AuthUserListResponse> = {
   typeName: 'etcdserverpb.AuthUserListResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'users', 'users', 'users', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'users', 'users', 'users', 'string', { repeated: true }),
   ],
   create(init?: Partial<AuthUserListResponse>): AuthUserListResponse {
     return { header: init?.header, users: init?.users ?? [] };
@@ -6219,7 +6287,7 @@ export function readAuthUserDeleteRequest(r: WireReader, end: number): AuthUserD
 
 export const AuthUserDeleteRequest: MessageType<AuthUserDeleteRequest> = {
   typeName: 'etcdserverpb.AuthUserDeleteRequest',
-  fields: [describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
   create(init?: Partial<AuthUserDeleteRequest>): AuthUserDeleteRequest {
     return { name: init?.name ?? '' };
   },
@@ -6277,7 +6345,9 @@ export function readAuthUserDeleteResponse(r: WireReader, end: number): AuthUser
 
 export const AuthUserDeleteResponse: MessageType<AuthUserDeleteResponse> = {
   typeName: 'etcdserverpb.AuthUserDeleteResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthUserDeleteResponse>): AuthUserDeleteResponse {
     return { header: init?.header };
   },
@@ -6356,9 +6426,9 @@ export function readAuthUserChangePasswordRequest(r: WireReader, end: number): A
 export const AuthUserChangePasswordRequest: MessageType<AuthUserChangePasswordRequest> = {
   typeName: 'etcdserverpb.AuthUserChangePasswordRequest',
   fields: [
-    describeField(1, 'name', 'name', 'name', 'string'),
-    describeField(2, 'password', 'password', 'password', 'string'),
-    describeField(3, 'hashedPassword', 'hashedPassword', 'hashedPassword', 'string'),
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
+    /* @__PURE__ */ describeField(3, 'hashedPassword', 'hashedPassword', 'hashedPassword', 'string'),
   ],
   create(init?: Partial<AuthUserChangePasswordRequest>): AuthUserChangePasswordRequest {
     return { name: init?.name ?? '', password: init?.password ?? '', hashedPassword: init?.hashedPassword ?? '' };
@@ -6417,7 +6487,9 @@ export function readAuthUserChangePasswordResponse(r: WireReader, end: number): 
 
 export const AuthUserChangePasswordResponse: MessageType<AuthUserChangePasswordResponse> = {
   typeName: 'etcdserverpb.AuthUserChangePasswordResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthUserChangePasswordResponse>): AuthUserChangePasswordResponse {
     return { header: init?.header };
   },
@@ -6484,7 +6556,10 @@ export function readAuthUserGrantRoleRequest(r: WireReader, end: number): AuthUs
 
 export const AuthUserGrantRoleRequest: MessageType<AuthUserGrantRoleRequest> = {
   typeName: 'etcdserverpb.AuthUserGrantRoleRequest',
-  fields: [describeField(1, 'user', 'user', 'user', 'string'), describeField(2, 'role', 'role', 'role', 'string')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'user', 'user', 'user', 'string'),
+    /* @__PURE__ */ describeField(2, 'role', 'role', 'role', 'string'),
+  ],
   create(init?: Partial<AuthUserGrantRoleRequest>): AuthUserGrantRoleRequest {
     return { user: init?.user ?? '', role: init?.role ?? '' };
   },
@@ -6542,7 +6617,9 @@ export function readAuthUserGrantRoleResponse(r: WireReader, end: number): AuthU
 
 export const AuthUserGrantRoleResponse: MessageType<AuthUserGrantRoleResponse> = {
   typeName: 'etcdserverpb.AuthUserGrantRoleResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthUserGrantRoleResponse>): AuthUserGrantRoleResponse {
     return { header: init?.header };
   },
@@ -6609,7 +6686,10 @@ export function readAuthUserRevokeRoleRequest(r: WireReader, end: number): AuthU
 
 export const AuthUserRevokeRoleRequest: MessageType<AuthUserRevokeRoleRequest> = {
   typeName: 'etcdserverpb.AuthUserRevokeRoleRequest',
-  fields: [describeField(1, 'name', 'name', 'name', 'string'), describeField(2, 'role', 'role', 'role', 'string')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'role', 'role', 'role', 'string'),
+  ],
   create(init?: Partial<AuthUserRevokeRoleRequest>): AuthUserRevokeRoleRequest {
     return { name: init?.name ?? '', role: init?.role ?? '' };
   },
@@ -6667,7 +6747,9 @@ export function readAuthUserRevokeRoleResponse(r: WireReader, end: number): Auth
 
 export const AuthUserRevokeRoleResponse: MessageType<AuthUserRevokeRoleResponse> = {
   typeName: 'etcdserverpb.AuthUserRevokeRoleResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthUserRevokeRoleResponse>): AuthUserRevokeRoleResponse {
     return { header: init?.header };
   },
@@ -6724,7 +6806,7 @@ export function readAuthRoleAddRequest(r: WireReader, end: number): AuthRoleAddR
 
 export const AuthRoleAddRequest: MessageType<AuthRoleAddRequest> = {
   typeName: 'etcdserverpb.AuthRoleAddRequest',
-  fields: [describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
   create(init?: Partial<AuthRoleAddRequest>): AuthRoleAddRequest {
     return { name: init?.name ?? '' };
   },
@@ -6782,7 +6864,9 @@ export function readAuthRoleAddResponse(r: WireReader, end: number): AuthRoleAdd
 
 export const AuthRoleAddResponse: MessageType<AuthRoleAddResponse> = {
   typeName: 'etcdserverpb.AuthRoleAddResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthRoleAddResponse>): AuthRoleAddResponse {
     return { header: init?.header };
   },
@@ -6839,7 +6923,7 @@ export function readAuthRoleGetRequest(r: WireReader, end: number): AuthRoleGetR
 
 export const AuthRoleGetRequest: MessageType<AuthRoleGetRequest> = {
   typeName: 'etcdserverpb.AuthRoleGetRequest',
-  fields: [describeField(1, 'role', 'role', 'role', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'role', 'role', 'role', 'string')],
   create(init?: Partial<AuthRoleGetRequest>): AuthRoleGetRequest {
     return { role: init?.role ?? '' };
   },
@@ -6909,8 +6993,11 @@ export function readAuthRoleGetResponse(r: WireReader, end: number): AuthRoleGet
 export const AuthRoleGetResponse: MessageType<AuthRoleGetResponse> = {
   typeName: 'etcdserverpb.AuthRoleGetResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'perm', 'perm', 'perm', 'message', { repeated: true, messageType: () => Permission }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'perm', 'perm', 'perm', 'message', {
+      repeated: true,
+      messageType: () => Permission,
+    }),
   ],
   create(init?: Partial<AuthRoleGetResponse>): AuthRoleGetResponse {
     return { header: init?.header, perm: init?.perm ?? [] };
@@ -7020,8 +7107,8 @@ export function readAuthRoleListResponse(r: WireReader, end: number): AuthRoleLi
 export const AuthRoleListResponse: MessageType<AuthRoleListResponse> = {
   typeName: 'etcdserverpb.AuthRoleListResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'roles', 'roles', 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'roles', 'roles', 'roles', 'string', { repeated: true }),
   ],
   create(init?: Partial<AuthRoleListResponse>): AuthRoleListResponse {
     return { header: init?.header, roles: init?.roles ?? [] };
@@ -7079,7 +7166,7 @@ export function readAuthRoleDeleteRequest(r: WireReader, end: number): AuthRoleD
 
 export const AuthRoleDeleteRequest: MessageType<AuthRoleDeleteRequest> = {
   typeName: 'etcdserverpb.AuthRoleDeleteRequest',
-  fields: [describeField(1, 'role', 'role', 'role', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'role', 'role', 'role', 'string')],
   create(init?: Partial<AuthRoleDeleteRequest>): AuthRoleDeleteRequest {
     return { role: init?.role ?? '' };
   },
@@ -7137,7 +7224,9 @@ export function readAuthRoleDeleteResponse(r: WireReader, end: number): AuthRole
 
 export const AuthRoleDeleteResponse: MessageType<AuthRoleDeleteResponse> = {
   typeName: 'etcdserverpb.AuthRoleDeleteResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthRoleDeleteResponse>): AuthRoleDeleteResponse {
     return { header: init?.header };
   },
@@ -7206,8 +7295,8 @@ export function readAuthRoleGrantPermissionRequest(r: WireReader, end: number): 
 export const AuthRoleGrantPermissionRequest: MessageType<AuthRoleGrantPermissionRequest> = {
   typeName: 'etcdserverpb.AuthRoleGrantPermissionRequest',
   fields: [
-    describeField(1, 'name', 'name', 'name', 'string'),
-    describeField(2, 'perm', 'perm', 'perm', 'message', { messageType: () => Permission }),
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'perm', 'perm', 'perm', 'message', { messageType: () => Permission }),
   ],
   create(init?: Partial<AuthRoleGrantPermissionRequest>): AuthRoleGrantPermissionRequest {
     return { name: init?.name ?? '', perm: init?.perm };
@@ -7266,7 +7355,9 @@ export function readAuthRoleGrantPermissionResponse(r: WireReader, end: number):
 
 export const AuthRoleGrantPermissionResponse: MessageType<AuthRoleGrantPermissionResponse> = {
   typeName: 'etcdserverpb.AuthRoleGrantPermissionResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthRoleGrantPermissionResponse>): AuthRoleGrantPermissionResponse {
     return { header: init?.header };
   },
@@ -7344,9 +7435,9 @@ export function readAuthRoleRevokePermissionRequest(r: WireReader, end: number):
 export const AuthRoleRevokePermissionRequest: MessageType<AuthRoleRevokePermissionRequest> = {
   typeName: 'etcdserverpb.AuthRoleRevokePermissionRequest',
   fields: [
-    describeField(1, 'role', 'role', 'role', 'string'),
-    describeField(2, 'key', 'key', 'key', 'bytes'),
-    describeField(3, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'role', 'role', 'role', 'string'),
+    /* @__PURE__ */ describeField(2, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
   ],
   create(init?: Partial<AuthRoleRevokePermissionRequest>): AuthRoleRevokePermissionRequest {
     return { role: init?.role ?? '', key: init?.key ?? EMPTY_BYTES, rangeEnd: init?.rangeEnd ?? EMPTY_BYTES };
@@ -7410,7 +7501,9 @@ export function readAuthRoleRevokePermissionResponse(r: WireReader, end: number)
 
 export const AuthRoleRevokePermissionResponse: MessageType<AuthRoleRevokePermissionResponse> = {
   typeName: 'etcdserverpb.AuthRoleRevokePermissionResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<AuthRoleRevokePermissionResponse>): AuthRoleRevokePermissionResponse {
     return { header: init?.header };
   },

@@ -1,5 +1,6 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package grpc-health-v1.
 import { describeField, type EnumDescriptor, type MessageType } from '../message-type.js';
+
 import { WireReader } from '../wire/wire-reader.js';
 import { sizeOfInt32, sizeOfString } from '../wire/wire-size.js';
 import { beginMessage, type WireWriter } from '../wire/wire-writer.js';
@@ -55,7 +56,7 @@ export function readHealthCheckRequest(r: WireReader, end: number): HealthCheckR
 
 export const HealthCheckRequest: MessageType<HealthCheckRequest> = {
   typeName: 'grpc.health.v1.HealthCheckRequest',
-  fields: [describeField(1, 'service', 'service', 'service', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'service', 'service', 'service', 'string')],
   create(init?: Partial<HealthCheckRequest>): HealthCheckRequest {
     return { service: init?.service ?? '' };
   },
@@ -112,7 +113,7 @@ export function readHealthCheckResponse(r: WireReader, end: number): HealthCheck
 
 export const HealthCheckResponse: MessageType<HealthCheckResponse> = {
   typeName: 'grpc.health.v1.HealthCheckResponse',
-  fields: [describeField(1, 'status', 'status', 'status', 'enum', { enumType: ServingStatusEnum })],
+  fields: [/* @__PURE__ */ describeField(1, 'status', 'status', 'status', 'enum', { enumType: ServingStatusEnum })],
   create(init?: Partial<HealthCheckResponse>): HealthCheckResponse {
     return { status: init?.status ?? 0 };
   },

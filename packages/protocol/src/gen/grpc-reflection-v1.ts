@@ -1,5 +1,6 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package grpc-reflection-v1.
 import { describeField, type MessageType } from '../message-type.js';
+
 import { WireReader } from '../wire/wire-reader.js';
 import { sizeOfLength, sizeOfString, sizeOfUint32 } from '../wire/wire-size.js';
 import { beginMessage, type WireWriter } from '../wire/wire-writer.js';
@@ -121,16 +122,27 @@ export function readServerReflectionRequest(r: WireReader, end: number): ServerR
 export const ServerReflectionRequest: MessageType<ServerReflectionRequest> = {
   typeName: 'grpc.reflection.v1.ServerReflectionRequest',
   fields: [
-    describeField(1, 'host', 'host', 'host', 'string'),
-    describeField(3, 'file_by_filename', 'fileByFilename', 'fileByFilename', 'string', { oneof: 'message_request' }),
-    describeField(4, 'file_containing_symbol', 'fileContainingSymbol', 'fileContainingSymbol', 'string', {
+    /* @__PURE__ */ describeField(1, 'host', 'host', 'host', 'string'),
+    /* @__PURE__ */ describeField(3, 'file_by_filename', 'fileByFilename', 'fileByFilename', 'string', {
       oneof: 'message_request',
     }),
-    describeField(5, 'file_containing_extension', 'fileContainingExtension', 'fileContainingExtension', 'message', {
-      oneof: 'message_request',
-      messageType: () => ExtensionRequest,
-    }),
-    describeField(
+    /* @__PURE__ */ describeField(
+      4,
+      'file_containing_symbol',
+      'fileContainingSymbol',
+      'fileContainingSymbol',
+      'string',
+      { oneof: 'message_request' },
+    ),
+    /* @__PURE__ */ describeField(
+      5,
+      'file_containing_extension',
+      'fileContainingExtension',
+      'fileContainingExtension',
+      'message',
+      { oneof: 'message_request', messageType: () => ExtensionRequest },
+    ),
+    /* @__PURE__ */ describeField(
       6,
       'all_extension_numbers_of_type',
       'allExtensionNumbersOfType',
@@ -138,7 +150,9 @@ export const ServerReflectionRequest: MessageType<ServerReflectionRequest> = {
       'string',
       { oneof: 'message_request' },
     ),
-    describeField(7, 'list_services', 'listServices', 'listServices', 'string', { oneof: 'message_request' }),
+    /* @__PURE__ */ describeField(7, 'list_services', 'listServices', 'listServices', 'string', {
+      oneof: 'message_request',
+    }),
   ],
   create(init?: Partial<ServerReflectionRequest>): ServerReflectionRequest {
     return {
@@ -214,8 +228,8 @@ export function readExtensionRequest(r: WireReader, end: number): ExtensionReque
 export const ExtensionRequest: MessageType<ExtensionRequest> = {
   typeName: 'grpc.reflection.v1.ExtensionRequest',
   fields: [
-    describeField(1, 'containing_type', 'containingType', 'containingType', 'string'),
-    describeField(2, 'extension_number', 'extensionNumber', 'extensionNumber', 'uint32'),
+    /* @__PURE__ */ describeField(1, 'containing_type', 'containingType', 'containingType', 'string'),
+    /* @__PURE__ */ describeField(2, 'extension_number', 'extensionNumber', 'extensionNumber', 'uint32'),
   ],
   create(init?: Partial<ExtensionRequest>): ExtensionRequest {
     return { containingType: init?.containingType ?? '', extensionNumber: init?.extensionNumber ?? 0 };
@@ -350,15 +364,19 @@ export function readServerReflectionResponse(r: WireReader, end: number): Server
 export const ServerReflectionResponse: MessageType<ServerReflectionResponse> = {
   typeName: 'grpc.reflection.v1.ServerReflectionResponse',
   fields: [
-    describeField(1, 'valid_host', 'validHost', 'validHost', 'string'),
-    describeField(2, 'original_request', 'originalRequest', 'originalRequest', 'message', {
+    /* @__PURE__ */ describeField(1, 'valid_host', 'validHost', 'validHost', 'string'),
+    /* @__PURE__ */ describeField(2, 'original_request', 'originalRequest', 'originalRequest', 'message', {
       messageType: () => ServerReflectionRequest,
     }),
-    describeField(4, 'file_descriptor_response', 'fileDescriptorResponse', 'fileDescriptorResponse', 'message', {
-      oneof: 'message_response',
-      messageType: () => FileDescriptorResponse,
-    }),
-    describeField(
+    /* @__PURE__ */ describeField(
+      4,
+      'file_descriptor_response',
+      'fileDescriptorResponse',
+      'fileDescriptorResponse',
+      'message',
+      { oneof: 'message_response', messageType: () => FileDescriptorResponse },
+    ),
+    /* @__PURE__ */ describeField(
       5,
       'all_extension_numbers_response',
       'allExtensionNumbersResponse',
@@ -366,11 +384,15 @@ export const ServerReflectionResponse: MessageType<ServerReflectionResponse> = {
       'message',
       { oneof: 'message_response', messageType: () => ExtensionNumberResponse },
     ),
-    describeField(6, 'list_services_response', 'listServicesResponse', 'listServicesResponse', 'message', {
-      oneof: 'message_response',
-      messageType: () => ListServiceResponse,
-    }),
-    describeField(7, 'error_response', 'errorResponse', 'errorResponse', 'message', {
+    /* @__PURE__ */ describeField(
+      6,
+      'list_services_response',
+      'listServicesResponse',
+      'listServicesResponse',
+      'message',
+      { oneof: 'message_response', messageType: () => ListServiceResponse },
+    ),
+    /* @__PURE__ */ describeField(7, 'error_response', 'errorResponse', 'errorResponse', 'message', {
       oneof: 'message_response',
       messageType: () => ErrorResponse,
     }),
@@ -440,7 +462,7 @@ export function readFileDescriptorResponse(r: WireReader, end: number): FileDesc
 export const FileDescriptorResponse: MessageType<FileDescriptorResponse> = {
   typeName: 'grpc.reflection.v1.FileDescriptorResponse',
   fields: [
-    describeField(1, 'file_descriptor_proto', 'fileDescriptorProto', 'fileDescriptorProto', 'bytes', {
+    /* @__PURE__ */ describeField(1, 'file_descriptor_proto', 'fileDescriptorProto', 'fileDescriptorProto', 'bytes', {
       repeated: true,
     }),
   ],
@@ -511,8 +533,10 @@ export function readExtensionNumberResponse(r: WireReader, end: number): Extensi
 export const ExtensionNumberResponse: MessageType<ExtensionNumberResponse> = {
   typeName: 'grpc.reflection.v1.ExtensionNumberResponse',
   fields: [
-    describeField(1, 'base_type_name', 'baseTypeName', 'baseTypeName', 'string'),
-    describeField(2, 'extension_number', 'extensionNumber', 'extensionNumber', 'uint32', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'base_type_name', 'baseTypeName', 'baseTypeName', 'string'),
+    /* @__PURE__ */ describeField(2, 'extension_number', 'extensionNumber', 'extensionNumber', 'uint32', {
+      repeated: true,
+    }),
   ],
   create(init?: Partial<ExtensionNumberResponse>): ExtensionNumberResponse {
     return { baseTypeName: init?.baseTypeName ?? '', extensionNumber: init?.extensionNumber ?? [] };
@@ -572,7 +596,7 @@ export function readListServiceResponse(r: WireReader, end: number): ListService
 export const ListServiceResponse: MessageType<ListServiceResponse> = {
   typeName: 'grpc.reflection.v1.ListServiceResponse',
   fields: [
-    describeField(1, 'service', 'service', 'service', 'message', {
+    /* @__PURE__ */ describeField(1, 'service', 'service', 'service', 'message', {
       repeated: true,
       messageType: () => ServiceResponse,
     }),
@@ -633,7 +657,7 @@ export function readServiceResponse(r: WireReader, end: number): ServiceResponse
 
 export const ServiceResponse: MessageType<ServiceResponse> = {
   typeName: 'grpc.reflection.v1.ServiceResponse',
-  fields: [describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
   create(init?: Partial<ServiceResponse>): ServiceResponse {
     return { name: init?.name ?? '' };
   },
@@ -702,8 +726,8 @@ export function readErrorResponse(r: WireReader, end: number): ErrorResponse {
 export const ErrorResponse: MessageType<ErrorResponse> = {
   typeName: 'grpc.reflection.v1.ErrorResponse',
   fields: [
-    describeField(1, 'error_code', 'errorCode', 'errorCode', 'uint32'),
-    describeField(2, 'error_message', 'errorMessage', 'errorMessage', 'string'),
+    /* @__PURE__ */ describeField(1, 'error_code', 'errorCode', 'errorCode', 'uint32'),
+    /* @__PURE__ */ describeField(2, 'error_message', 'errorMessage', 'errorMessage', 'string'),
   ],
   create(init?: Partial<ErrorResponse>): ErrorResponse {
     return { errorCode: init?.errorCode ?? 0, errorMessage: init?.errorMessage ?? '' };

@@ -1,5 +1,6 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package mvccpb.
 import { describeField, type EnumDescriptor, type MessageType } from '../message-type.js';
+
 import { EMPTY_BYTES, WireReader } from '../wire/wire-reader.js';
 import { sizeOfBigint, sizeOfInt32, sizeOfInt64, sizeOfLength } from '../wire/wire-size.js';
 import { beginMessage, type WireWriter } from '../wire/wire-writer.js';
@@ -109,12 +110,12 @@ export function readKeyValue(r: WireReader, end: number): KeyValue {
 export const KeyValue: MessageType<KeyValue> = {
   typeName: 'mvccpb.KeyValue',
   fields: [
-    describeField(1, 'key', 'key', 'key', 'bytes'),
-    describeField(2, 'create_revision', 'createRevision', 'createRevision', 'int64'),
-    describeField(3, 'mod_revision', 'modRevision', 'modRevision', 'int64'),
-    describeField(4, 'version', 'version', 'version', 'int64'),
-    describeField(5, 'value', 'value', 'value', 'bytes'),
-    describeField(6, 'lease', 'lease', 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'create_revision', 'createRevision', 'createRevision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'mod_revision', 'modRevision', 'modRevision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'int64'),
+    /* @__PURE__ */ describeField(5, 'value', 'value', 'value', 'bytes'),
+    /* @__PURE__ */ describeField(6, 'lease', 'lease', 'lease', 'exact64'),
   ],
   create(init?: Partial<KeyValue>): KeyValue {
     return {
@@ -205,9 +206,9 @@ export function readEvent(r: WireReader, end: number): Event {
 export const Event: MessageType<Event> = {
   typeName: 'mvccpb.Event',
   fields: [
-    describeField(1, 'type', 'type', 'type', 'enum', { enumType: EventTypeEnum }),
-    describeField(2, 'kv', 'kv', 'kv', 'message', { messageType: () => KeyValue }),
-    describeField(3, 'prev_kv', 'prevKv', 'prevKv', 'message', { messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(1, 'type', 'type', 'type', 'enum', { enumType: EventTypeEnum }),
+    /* @__PURE__ */ describeField(2, 'kv', 'kv', 'kv', 'message', { messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(3, 'prev_kv', 'prevKv', 'prevKv', 'message', { messageType: () => KeyValue }),
   ],
   create(init?: Partial<Event>): Event {
     return { type: init?.type ?? 0, kv: init?.kv, prevKv: init?.prevKv };

@@ -1,5 +1,6 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package understudy-v1.
 import { describeField, type EnumDescriptor, type MessageType } from '../message-type.js';
+
 import { EMPTY_BYTES, WireReader } from '../wire/wire-reader.js';
 import {
   sizeOfBigint,
@@ -418,40 +419,54 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
 export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
   typeName: 'understudy.v1.ClusterStatusResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'leader', 'leader', 'leader', 'uint64'),
-    describeField(3, 'term', 'term', 'term', 'uint64'),
-    describeField(4, 'config_index', 'configIndex', 'configIndex', 'uint64'),
-    describeField(5, 'config_in_flight', 'configInFlight', 'configInFlight', 'bool'),
-    describeField(6, 'voters', 'voters', 'voters', 'uint64'),
-    describeField(7, 'answering_voters', 'answeringVoters', 'answeringVoters', 'uint64'),
-    describeField(8, 'quorum', 'quorum', 'quorum', 'uint64'),
-    describeField(9, 'slack', 'slack', 'slack', 'int64'),
-    describeField(10, 'failure_tolerance', 'failureTolerance', 'failureTolerance', 'uint64'),
-    describeField(11, 'paused', 'paused', 'paused', 'bool'),
-    describeField(12, 'policy_version', 'policyVersion', 'policyVersion', 'uint64'),
-    describeField(13, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
-    describeField(14, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
-    describeField(15, 'actions', 'actions', 'actions', 'message', { repeated: true, messageType: () => PlannedAction }),
-    describeField(16, 'holds', 'holds', 'holds', 'message', { repeated: true, messageType: () => PlanHold }),
-    describeField(17, 'explain', 'explain', 'explain', 'string', { repeated: true }),
-    describeField(18, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
-    describeField(19, 'decisions', 'decisions', 'decisions', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'leader', 'leader', 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'term', 'term', 'term', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'config_in_flight', 'configInFlight', 'configInFlight', 'bool'),
+    /* @__PURE__ */ describeField(6, 'voters', 'voters', 'voters', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'answering_voters', 'answeringVoters', 'answeringVoters', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'quorum', 'quorum', 'quorum', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'slack', 'slack', 'slack', 'int64'),
+    /* @__PURE__ */ describeField(10, 'failure_tolerance', 'failureTolerance', 'failureTolerance', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'paused', 'paused', 'paused', 'bool'),
+    /* @__PURE__ */ describeField(12, 'policy_version', 'policyVersion', 'policyVersion', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
+    /* @__PURE__ */ describeField(14, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => LadderMember,
+    }),
+    /* @__PURE__ */ describeField(15, 'actions', 'actions', 'actions', 'message', {
+      repeated: true,
+      messageType: () => PlannedAction,
+    }),
+    /* @__PURE__ */ describeField(16, 'holds', 'holds', 'holds', 'message', {
+      repeated: true,
+      messageType: () => PlanHold,
+    }),
+    /* @__PURE__ */ describeField(17, 'explain', 'explain', 'explain', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(18, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
+    /* @__PURE__ */ describeField(19, 'decisions', 'decisions', 'decisions', 'message', {
       repeated: true,
       messageType: () => Decision,
     }),
-    describeField(20, 'standbys', 'standbys', 'standbys', 'uint64'),
-    describeField(21, 'problems', 'problems', 'problems', 'message', {
+    /* @__PURE__ */ describeField(20, 'standbys', 'standbys', 'standbys', 'uint64'),
+    /* @__PURE__ */ describeField(21, 'problems', 'problems', 'problems', 'message', {
       oneof: '_problems',
       messageType: () => ProblemList,
     }),
-    describeField(22, 'paused_actions', 'pausedActions', 'pausedActions', 'message', {
+    /* @__PURE__ */ describeField(22, 'paused_actions', 'pausedActions', 'pausedActions', 'message', {
       oneof: '_paused_actions',
       messageType: () => PlannedActionList,
     }),
-    describeField(23, 'wanted_voters', 'wantedVoters', 'wantedVoters', 'uint64', { oneof: '_wanted_voters' }),
-    describeField(24, 'zones', 'zones', 'zones', 'message', { oneof: '_zones', messageType: () => ZoneStatusList }),
-    describeField(25, 'links_age_ms', 'linksAgeMs', 'linksAgeMs', 'uint64', { oneof: '_links_age_ms' }),
+    /* @__PURE__ */ describeField(23, 'wanted_voters', 'wantedVoters', 'wantedVoters', 'uint64', {
+      oneof: '_wanted_voters',
+    }),
+    /* @__PURE__ */ describeField(24, 'zones', 'zones', 'zones', 'message', {
+      oneof: '_zones',
+      messageType: () => ZoneStatusList,
+    }),
+    /* @__PURE__ */ describeField(25, 'links_age_ms', 'linksAgeMs', 'linksAgeMs', 'uint64', { oneof: '_links_age_ms' }),
   ],
   create(init?: Partial<ClusterStatusResponse>): ClusterStatusResponse {
     return {
@@ -537,7 +552,12 @@ export function readZoneStatusList(r: WireReader, end: number): ZoneStatusList {
 
 export const ZoneStatusList: MessageType<ZoneStatusList> = {
   typeName: 'understudy.v1.ZoneStatusList',
-  fields: [describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => ZoneStatus })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
+      repeated: true,
+      messageType: () => ZoneStatus,
+    }),
+  ],
   create(init?: Partial<ZoneStatusList>): ZoneStatusList {
     return { items: init?.items ?? [] };
   },
@@ -616,9 +636,9 @@ export function readZoneStatus(r: WireReader, end: number): ZoneStatus {
 export const ZoneStatus: MessageType<ZoneStatus> = {
   typeName: 'understudy.v1.ZoneStatus',
   fields: [
-    describeField(1, 'zone', 'zone', 'zone', 'string'),
-    describeField(2, 'voters', 'voters', 'voters', 'uint64'),
-    describeField(3, 'survives_loss', 'survivesLoss', 'survivesLoss', 'bool'),
+    /* @__PURE__ */ describeField(1, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(2, 'voters', 'voters', 'voters', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'survives_loss', 'survivesLoss', 'survivesLoss', 'bool'),
   ],
   create(init?: Partial<ZoneStatus>): ZoneStatus {
     return { zone: init?.zone ?? '', voters: init?.voters ?? 0, survivesLoss: init?.survivesLoss ?? false };
@@ -701,9 +721,12 @@ export function readMachineVerdict(r: WireReader, end: number): MachineVerdict {
 export const MachineVerdict: MessageType<MachineVerdict> = {
   typeName: 'understudy.v1.MachineVerdict',
   fields: [
-    describeField(1, 'state', 'state', 'state', 'string'),
-    describeField(2, 'reasons', 'reasons', 'reasons', 'message', { repeated: true, messageType: () => VerdictReason }),
-    describeField(3, 'age_ms', 'ageMs', 'ageMs', 'uint64', { oneof: '_age_ms' }),
+    /* @__PURE__ */ describeField(1, 'state', 'state', 'state', 'string'),
+    /* @__PURE__ */ describeField(2, 'reasons', 'reasons', 'reasons', 'message', {
+      repeated: true,
+      messageType: () => VerdictReason,
+    }),
+    /* @__PURE__ */ describeField(3, 'age_ms', 'ageMs', 'ageMs', 'uint64', { oneof: '_age_ms' }),
   ],
   create(init?: Partial<MachineVerdict>): MachineVerdict {
     return { state: init?.state ?? '', reasons: init?.reasons ?? [], ageMs: init?.ageMs };
@@ -793,10 +816,10 @@ export function readVerdictReason(r: WireReader, end: number): VerdictReason {
 export const VerdictReason: MessageType<VerdictReason> = {
   typeName: 'understudy.v1.VerdictReason',
   fields: [
-    describeField(1, 'code', 'code', 'code', 'string'),
-    describeField(2, 'effect', 'effect', 'effect', 'string'),
-    describeField(3, 'text', 'text', 'text', 'string'),
-    describeField(4, 'remedy', 'remedy', 'remedy', 'string'),
+    /* @__PURE__ */ describeField(1, 'code', 'code', 'code', 'string'),
+    /* @__PURE__ */ describeField(2, 'effect', 'effect', 'effect', 'string'),
+    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'remedy', 'remedy', 'remedy', 'string'),
   ],
   create(init?: Partial<VerdictReason>): VerdictReason {
     return { code: init?.code ?? '', effect: init?.effect ?? '', text: init?.text ?? '', remedy: init?.remedy ?? '' };
@@ -922,13 +945,13 @@ export function readClusterProblem(r: WireReader, end: number): ClusterProblem {
 export const ClusterProblem: MessageType<ClusterProblem> = {
   typeName: 'understudy.v1.ClusterProblem',
   fields: [
-    describeField(1, 'code', 'code', 'code', 'string'),
-    describeField(2, 'severity', 'severity', 'severity', 'string'),
-    describeField(3, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    describeField(4, 'registration', 'registration', 'registration', 'string'),
-    describeField(5, 'machine', 'machine', 'machine', 'string'),
-    describeField(6, 'text', 'text', 'text', 'string'),
-    describeField(7, 'remedy', 'remedy', 'remedy', 'string'),
+    /* @__PURE__ */ describeField(1, 'code', 'code', 'code', 'string'),
+    /* @__PURE__ */ describeField(2, 'severity', 'severity', 'severity', 'string'),
+    /* @__PURE__ */ describeField(3, 'member_ID', 'memberID', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(5, 'machine', 'machine', 'machine', 'string'),
+    /* @__PURE__ */ describeField(6, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(7, 'remedy', 'remedy', 'remedy', 'string'),
   ],
   create(init?: Partial<ClusterProblem>): ClusterProblem {
     return {
@@ -997,7 +1020,10 @@ export function readProblemList(r: WireReader, end: number): ProblemList {
 export const ProblemList: MessageType<ProblemList> = {
   typeName: 'understudy.v1.ProblemList',
   fields: [
-    describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => ClusterProblem }),
+    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
+      repeated: true,
+      messageType: () => ClusterProblem,
+    }),
   ],
   create(init?: Partial<ProblemList>): ProblemList {
     return { items: init?.items ?? [] };
@@ -1057,7 +1083,10 @@ export function readPlannedActionList(r: WireReader, end: number): PlannedAction
 export const PlannedActionList: MessageType<PlannedActionList> = {
   typeName: 'understudy.v1.PlannedActionList',
   fields: [
-    describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => PlannedAction }),
+    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
+      repeated: true,
+      messageType: () => PlannedAction,
+    }),
   ],
   create(init?: Partial<PlannedActionList>): PlannedActionList {
     return { items: init?.items ?? [] };
@@ -1506,46 +1535,48 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
 export const LadderMember: MessageType<LadderMember> = {
   typeName: 'understudy.v1.LadderMember',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    describeField(2, 'name', 'name', 'name', 'string'),
-    describeField(3, 'role', 'role', 'role', 'string'),
-    describeField(4, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(5, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    describeField(6, 'is_leader', 'isLeader', 'isLeader', 'bool'),
-    describeField(7, 'started', 'started', 'started', 'bool'),
-    describeField(8, 'answers', 'answers', 'answers', 'bool'),
-    describeField(9, 'match', 'match', 'match', 'uint64'),
-    describeField(10, 'lag', 'lag', 'lag', 'uint64'),
-    describeField(11, 'replication', 'replication', 'replication', 'string'),
-    describeField(12, 'snapshot_sent', 'snapshotSent', 'snapshotSent', 'uint64'),
-    describeField(13, 'snapshot_size', 'snapshotSize', 'snapshotSize', 'uint64'),
-    describeField(14, 'silent_ms', 'silentMs', 'silentMs', 'uint64'),
-    describeField(15, 'close_ms', 'closeMs', 'closeMs', 'uint64'),
-    describeField(16, 'last_round_ms', 'lastRoundMs', 'lastRoundMs', 'uint64'),
-    describeField(17, 'zone', 'zone', 'zone', 'string'),
-    describeField(18, 'promotion', 'promotion', 'promotion', 'string'),
-    describeField(19, 'origin', 'origin', 'origin', 'string'),
-    describeField(20, 'draining', 'draining', 'draining', 'bool'),
-    describeField(21, 'registration', 'registration', 'registration', 'string'),
-    describeField(22, 'hold', 'hold', 'hold', 'string'),
-    describeField(23, 'replaces', 'replaces', 'replaces', 'uint64'),
-    describeField(24, 'recovering', 'recovering', 'recovering', 'bool'),
-    describeField(25, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
-    describeField(26, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
-    describeField(27, 'promotion_triggers', 'promotionTriggers', 'promotionTriggers', 'string', { repeated: true }),
-    describeField(28, 'pinned', 'pinned', 'pinned', 'bool'),
-    describeField(29, 'fault', 'fault', 'fault', 'string', { oneof: '_fault' }),
-    describeField(30, 'alarms', 'alarms', 'alarms', 'string', { oneof: '_alarms' }),
-    describeField(35, 'verdict', 'verdict', 'verdict', 'message', {
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'role', 'role', 'role', 'string'),
+    /* @__PURE__ */ describeField(4, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(6, 'is_leader', 'isLeader', 'isLeader', 'bool'),
+    /* @__PURE__ */ describeField(7, 'started', 'started', 'started', 'bool'),
+    /* @__PURE__ */ describeField(8, 'answers', 'answers', 'answers', 'bool'),
+    /* @__PURE__ */ describeField(9, 'match', 'match', 'match', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'lag', 'lag', 'lag', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'replication', 'replication', 'replication', 'string'),
+    /* @__PURE__ */ describeField(12, 'snapshot_sent', 'snapshotSent', 'snapshotSent', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'snapshot_size', 'snapshotSize', 'snapshotSize', 'uint64'),
+    /* @__PURE__ */ describeField(14, 'silent_ms', 'silentMs', 'silentMs', 'uint64'),
+    /* @__PURE__ */ describeField(15, 'close_ms', 'closeMs', 'closeMs', 'uint64'),
+    /* @__PURE__ */ describeField(16, 'last_round_ms', 'lastRoundMs', 'lastRoundMs', 'uint64'),
+    /* @__PURE__ */ describeField(17, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(18, 'promotion', 'promotion', 'promotion', 'string'),
+    /* @__PURE__ */ describeField(19, 'origin', 'origin', 'origin', 'string'),
+    /* @__PURE__ */ describeField(20, 'draining', 'draining', 'draining', 'bool'),
+    /* @__PURE__ */ describeField(21, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(22, 'hold', 'hold', 'hold', 'string'),
+    /* @__PURE__ */ describeField(23, 'replaces', 'replaces', 'replaces', 'uint64'),
+    /* @__PURE__ */ describeField(24, 'recovering', 'recovering', 'recovering', 'bool'),
+    /* @__PURE__ */ describeField(25, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
+    /* @__PURE__ */ describeField(26, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
+    /* @__PURE__ */ describeField(27, 'promotion_triggers', 'promotionTriggers', 'promotionTriggers', 'string', {
+      repeated: true,
+    }),
+    /* @__PURE__ */ describeField(28, 'pinned', 'pinned', 'pinned', 'bool'),
+    /* @__PURE__ */ describeField(29, 'fault', 'fault', 'fault', 'string', { oneof: '_fault' }),
+    /* @__PURE__ */ describeField(30, 'alarms', 'alarms', 'alarms', 'string', { oneof: '_alarms' }),
+    /* @__PURE__ */ describeField(35, 'verdict', 'verdict', 'verdict', 'message', {
       oneof: '_verdict',
       messageType: () => MachineVerdict,
     }),
-    describeField(40, 'performance', 'performance', 'performance', 'message', {
+    /* @__PURE__ */ describeField(40, 'performance', 'performance', 'performance', 'message', {
       oneof: '_performance',
       messageType: () => MemberPerformance,
     }),
-    describeField(41, 'slow', 'slow', 'slow', 'bool', { oneof: '_slow' }),
-    describeField(42, 'replaced_by', 'replacedBy', 'replacedBy', 'uint64', { oneof: '_replaced_by' }),
+    /* @__PURE__ */ describeField(41, 'slow', 'slow', 'slow', 'bool', { oneof: '_slow' }),
+    /* @__PURE__ */ describeField(42, 'replaced_by', 'replacedBy', 'replacedBy', 'uint64', { oneof: '_replaced_by' }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1675,10 +1706,10 @@ export function readMemberPerformance(r: WireReader, end: number): MemberPerform
 export const MemberPerformance: MessageType<MemberPerformance> = {
   typeName: 'understudy.v1.MemberPerformance',
   fields: [
-    describeField(1, 'sync_us', 'syncUs', 'syncUs', 'uint64'),
-    describeField(2, 'round_trip_us', 'roundTripUs', 'roundTripUs', 'uint64'),
-    describeField(3, 'loop_lag_us', 'loopLagUs', 'loopLagUs', 'uint64'),
-    describeField(4, 'clients', 'clients', 'clients', 'message', {
+    /* @__PURE__ */ describeField(1, 'sync_us', 'syncUs', 'syncUs', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'round_trip_us', 'roundTripUs', 'roundTripUs', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'loop_lag_us', 'loopLagUs', 'loopLagUs', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'clients', 'clients', 'clients', 'message', {
       oneof: '_clients',
       messageType: () => ClientLoadList,
     }),
@@ -1746,7 +1777,12 @@ export function readClientLoadList(r: WireReader, end: number): ClientLoadList {
 
 export const ClientLoadList: MessageType<ClientLoadList> = {
   typeName: 'understudy.v1.ClientLoadList',
-  fields: [describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => ClientLoad })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
+      repeated: true,
+      messageType: () => ClientLoad,
+    }),
+  ],
   create(init?: Partial<ClientLoadList>): ClientLoadList {
     return { items: init?.items ?? [] };
   },
@@ -1860,12 +1896,12 @@ export function readClientLoad(r: WireReader, end: number): ClientLoad {
 export const ClientLoad: MessageType<ClientLoad> = {
   typeName: 'understudy.v1.ClientLoad',
   fields: [
-    describeField(1, 'address', 'address', 'address', 'string'),
-    describeField(2, 'user', 'user', 'user', 'string'),
-    describeField(3, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
-    describeField(4, 'calls', 'calls', 'calls', 'uint64'),
-    describeField(5, 'bytes', 'bytes', 'bytes', 'uint64'),
-    describeField(6, 'busy_us', 'busyUs', 'busyUs', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'address', 'address', 'address', 'string'),
+    /* @__PURE__ */ describeField(2, 'user', 'user', 'user', 'string'),
+    /* @__PURE__ */ describeField(3, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'calls', 'calls', 'calls', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'bytes', 'bytes', 'bytes', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'busy_us', 'busyUs', 'busyUs', 'uint64'),
   ],
   create(init?: Partial<ClientLoad>): ClientLoad {
     return {
@@ -2051,14 +2087,20 @@ export function readMemberViewResponse(r: WireReader, end: number): MemberViewRe
 export const MemberViewResponse: MessageType<MemberViewResponse> = {
   typeName: 'understudy.v1.MemberViewResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'leader', 'leader', 'leader', 'uint64'),
-    describeField(3, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
-    describeField(4, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
-    describeField(5, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
-    describeField(6, 'faults', 'faults', 'faults', 'string', { repeated: true }),
-    describeField(7, 'log_end', 'logEnd', 'logEnd', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
-    describeField(8, 'problems', 'problems', 'problems', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'leader', 'leader', 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => LadderMember,
+    }),
+    /* @__PURE__ */ describeField(6, 'faults', 'faults', 'faults', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(7, 'log_end', 'logEnd', 'logEnd', 'message', {
+      oneof: '_log_end',
+      messageType: () => LogEnd,
+    }),
+    /* @__PURE__ */ describeField(8, 'problems', 'problems', 'problems', 'message', {
       oneof: '_problems',
       messageType: () => ProblemList,
     }),
@@ -2152,9 +2194,9 @@ export function readLogEnd(r: WireReader, end: number): LogEnd {
 export const LogEnd: MessageType<LogEnd> = {
   typeName: 'understudy.v1.LogEnd',
   fields: [
-    describeField(1, 'term', 'term', 'term', 'uint64'),
-    describeField(2, 'index', 'index', 'index', 'uint64'),
-    describeField(3, 'state_lost', 'stateLost', 'stateLost', 'bool'),
+    /* @__PURE__ */ describeField(1, 'term', 'term', 'term', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'index', 'index', 'index', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'state_lost', 'stateLost', 'stateLost', 'bool'),
   ],
   create(init?: Partial<LogEnd>): LogEnd {
     return { term: init?.term ?? 0, index: init?.index ?? 0, stateLost: init?.stateLost ?? false };
@@ -2222,7 +2264,10 @@ export function readMemberRef(r: WireReader, end: number): MemberRef {
 
 export const MemberRef: MessageType<MemberRef> = {
   typeName: 'understudy.v1.MemberRef',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64'), describeField(2, 'name', 'name', 'name', 'string')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
+  ],
   create(init?: Partial<MemberRef>): MemberRef {
     return { id: init?.id ?? 0, name: init?.name ?? '' };
   },
@@ -2312,10 +2357,13 @@ export function readPlannedAction(r: WireReader, end: number): PlannedAction {
 export const PlannedAction: MessageType<PlannedAction> = {
   typeName: 'understudy.v1.PlannedAction',
   fields: [
-    describeField(1, 'type', 'type', 'type', 'string'),
-    describeField(2, 'text', 'text', 'text', 'string'),
-    describeField(3, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => MemberRef }),
-    describeField(4, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(1, 'type', 'type', 'type', 'string'),
+    /* @__PURE__ */ describeField(2, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => MemberRef,
+    }),
+    /* @__PURE__ */ describeField(4, 'registration', 'registration', 'registration', 'string'),
   ],
   create(init?: Partial<PlannedAction>): PlannedAction {
     return {
@@ -2422,11 +2470,11 @@ export function readPlanHold(r: WireReader, end: number): PlanHold {
 export const PlanHold: MessageType<PlanHold> = {
   typeName: 'understudy.v1.PlanHold',
   fields: [
-    describeField(1, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    describeField(2, 'reason', 'reason', 'reason', 'string'),
-    describeField(3, 'text', 'text', 'text', 'string'),
-    describeField(4, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
-    describeField(5, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(1, 'member_ID', 'memberID', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'reason', 'reason', 'reason', 'string'),
+    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'registration', 'registration', 'registration', 'string'),
   ],
   create(init?: Partial<PlanHold>): PlanHold {
     return {
@@ -2555,13 +2603,13 @@ export function readDecision(r: WireReader, end: number): Decision {
 export const Decision: MessageType<Decision> = {
   typeName: 'understudy.v1.Decision',
   fields: [
-    describeField(1, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    describeField(2, 'term', 'term', 'term', 'uint64'),
-    describeField(3, 'type', 'type', 'type', 'string'),
-    describeField(4, 'text', 'text', 'text', 'string'),
-    describeField(5, 'outcome', 'outcome', 'outcome', 'string'),
-    describeField(6, 'detail', 'detail', 'detail', 'string'),
-    describeField(7, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'term', 'term', 'term', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'type', 'type', 'type', 'string'),
+    /* @__PURE__ */ describeField(4, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(5, 'outcome', 'outcome', 'outcome', 'string'),
+    /* @__PURE__ */ describeField(6, 'detail', 'detail', 'detail', 'string'),
+    /* @__PURE__ */ describeField(7, 'config_index', 'configIndex', 'configIndex', 'uint64'),
   ],
   create(init?: Partial<Decision>): Decision {
     return {
@@ -2640,8 +2688,11 @@ export function readPlanRequest(r: WireReader, end: number): PlanRequest {
 export const PlanRequest: MessageType<PlanRequest> = {
   typeName: 'understudy.v1.PlanRequest',
   fields: [
-    describeField(1, 'policy', 'policy', 'policy', 'message', { repeated: true, messageType: () => PolicyField }),
-    describeField(2, 'ignore_paused', 'ignorePaused', 'ignorePaused', 'bool'),
+    /* @__PURE__ */ describeField(1, 'policy', 'policy', 'policy', 'message', {
+      repeated: true,
+      messageType: () => PolicyField,
+    }),
+    /* @__PURE__ */ describeField(2, 'ignore_paused', 'ignorePaused', 'ignorePaused', 'bool'),
   ],
   create(init?: Partial<PlanRequest>): PlanRequest {
     return { policy: init?.policy ?? [], ignorePaused: init?.ignorePaused ?? false };
@@ -2753,12 +2804,18 @@ export function readPlanResponse(r: WireReader, end: number): PlanResponse {
 export const PlanResponse: MessageType<PlanResponse> = {
   typeName: 'understudy.v1.PlanResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'actions', 'actions', 'actions', 'message', { repeated: true, messageType: () => PlannedAction }),
-    describeField(3, 'holds', 'holds', 'holds', 'message', { repeated: true, messageType: () => PlanHold }),
-    describeField(4, 'slack', 'slack', 'slack', 'int64'),
-    describeField(5, 'explain', 'explain', 'explain', 'string', { repeated: true }),
-    describeField(6, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'actions', 'actions', 'actions', 'message', {
+      repeated: true,
+      messageType: () => PlannedAction,
+    }),
+    /* @__PURE__ */ describeField(3, 'holds', 'holds', 'holds', 'message', {
+      repeated: true,
+      messageType: () => PlanHold,
+    }),
+    /* @__PURE__ */ describeField(4, 'slack', 'slack', 'slack', 'int64'),
+    /* @__PURE__ */ describeField(5, 'explain', 'explain', 'explain', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(6, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
   ],
   create(init?: Partial<PlanResponse>): PlanResponse {
     return {
@@ -2834,7 +2891,10 @@ export function readPolicyField(r: WireReader, end: number): PolicyField {
 
 export const PolicyField: MessageType<PolicyField> = {
   typeName: 'understudy.v1.PolicyField',
-  fields: [describeField(1, 'name', 'name', 'name', 'string'), describeField(2, 'value', 'value', 'value', 'string')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'string'),
+  ],
   create(init?: Partial<PolicyField>): PolicyField {
     return { name: init?.name ?? '', value: init?.value ?? '' };
   },
@@ -2934,11 +2994,13 @@ export function readPolicySetting(r: WireReader, end: number): PolicySetting {
 export const PolicySetting: MessageType<PolicySetting> = {
   typeName: 'understudy.v1.PolicySetting',
   fields: [
-    describeField(1, 'name', 'name', 'name', 'string'),
-    describeField(2, 'value', 'value', 'value', 'string'),
-    describeField(3, 'default_value', 'defaultValue', 'defaultValue', 'string'),
-    describeField(4, 'is_set', 'isSet', 'isSet', 'bool'),
-    describeField(5, 'by_automation', 'byAutomation', 'byAutomation', 'bool', { oneof: '_by_automation' }),
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'string'),
+    /* @__PURE__ */ describeField(3, 'default_value', 'defaultValue', 'defaultValue', 'string'),
+    /* @__PURE__ */ describeField(4, 'is_set', 'isSet', 'isSet', 'bool'),
+    /* @__PURE__ */ describeField(5, 'by_automation', 'byAutomation', 'byAutomation', 'bool', {
+      oneof: '_by_automation',
+    }),
   ],
   create(init?: Partial<PolicySetting>): PolicySetting {
     return {
@@ -3078,13 +3140,13 @@ export function readPolicyGetResponse(r: WireReader, end: number): PolicyGetResp
 export const PolicyGetResponse: MessageType<PolicyGetResponse> = {
   typeName: 'understudy.v1.PolicyGetResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'version', 'version', 'version', 'uint64'),
-    describeField(3, 'settings', 'settings', 'settings', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'settings', 'settings', 'settings', 'message', {
       repeated: true,
       messageType: () => PolicySetting,
     }),
-    describeField(4, 'shared_flags', 'sharedFlags', 'sharedFlags', 'message', {
+    /* @__PURE__ */ describeField(4, 'shared_flags', 'sharedFlags', 'sharedFlags', 'message', {
       oneof: '_shared_flags',
       messageType: () => SharedFlags,
     }),
@@ -3165,8 +3227,11 @@ export function readSharedFlags(r: WireReader, end: number): SharedFlags {
 export const SharedFlags: MessageType<SharedFlags> = {
   typeName: 'understudy.v1.SharedFlags',
   fields: [
-    describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => PolicyField }),
-    describeField(2, 'withheld', 'withheld', 'withheld', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
+      repeated: true,
+      messageType: () => PolicyField,
+    }),
+    /* @__PURE__ */ describeField(2, 'withheld', 'withheld', 'withheld', 'string', { repeated: true }),
   ],
   create(init?: Partial<SharedFlags>): SharedFlags {
     return { items: init?.items ?? [], withheld: init?.withheld ?? [] };
@@ -3248,9 +3313,12 @@ export function readPolicySetRequest(r: WireReader, end: number): PolicySetReque
 export const PolicySetRequest: MessageType<PolicySetRequest> = {
   typeName: 'understudy.v1.PolicySetRequest',
   fields: [
-    describeField(1, 'fields', 'fields', 'fields', 'message', { repeated: true, messageType: () => PolicyField }),
-    describeField(2, 'reset', 'reset', 'reset', 'string', { repeated: true }),
-    describeField(3, 'version', 'version', 'version', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'fields', 'fields', 'fields', 'message', {
+      repeated: true,
+      messageType: () => PolicyField,
+    }),
+    /* @__PURE__ */ describeField(2, 'reset', 'reset', 'reset', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(3, 'version', 'version', 'version', 'uint64'),
   ],
   create(init?: Partial<PolicySetRequest>): PolicySetRequest {
     return { fields: init?.fields ?? [], reset: init?.reset ?? [], version: init?.version ?? 0 };
@@ -3331,9 +3399,9 @@ export function readPolicySetResponse(r: WireReader, end: number): PolicySetResp
 export const PolicySetResponse: MessageType<PolicySetResponse> = {
   typeName: 'understudy.v1.PolicySetResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'version', 'version', 'version', 'uint64'),
-    describeField(3, 'settings', 'settings', 'settings', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'settings', 'settings', 'settings', 'message', {
       repeated: true,
       messageType: () => PolicySetting,
     }),
@@ -3437,11 +3505,11 @@ export function readAddMemberRequest(r: WireReader, end: number): AddMemberReque
 export const AddMemberRequest: MessageType<AddMemberRequest> = {
   typeName: 'understudy.v1.AddMemberRequest',
   fields: [
-    describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(2, 'role', 'role', 'role', 'enum', { enumType: AddedRoleEnum }),
-    describeField(3, 'promote', 'promote', 'promote', 'string'),
-    describeField(4, 'zone', 'zone', 'zone', 'string'),
-    describeField(5, 'name', 'name', 'name', 'string', { oneof: '_name' }),
+    /* @__PURE__ */ describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'role', 'role', 'role', 'enum', { enumType: AddedRoleEnum }),
+    /* @__PURE__ */ describeField(3, 'promote', 'promote', 'promote', 'string'),
+    /* @__PURE__ */ describeField(4, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(5, 'name', 'name', 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<AddMemberRequest>): AddMemberRequest {
     return {
@@ -3529,9 +3597,12 @@ export function readAddMemberResponse(r: WireReader, end: number): AddMemberResp
 export const AddMemberResponse: MessageType<AddMemberResponse> = {
   typeName: 'understudy.v1.AddMemberResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'member', 'member', 'member', 'message', { messageType: () => LadderMember }),
-    describeField(3, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'member', 'member', 'member', 'message', { messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => LadderMember,
+    }),
   ],
   create(init?: Partial<AddMemberResponse>): AddMemberResponse {
     return { header: init?.header, member: init?.member, members: init?.members ?? [] };
@@ -3589,7 +3660,7 @@ export function readPromoteMemberRequest(r: WireReader, end: number): PromoteMem
 
 export const PromoteMemberRequest: MessageType<PromoteMemberRequest> = {
   typeName: 'understudy.v1.PromoteMemberRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
   create(init?: Partial<PromoteMemberRequest>): PromoteMemberRequest {
     return { id: init?.id ?? 0 };
   },
@@ -3670,9 +3741,12 @@ export function readPromoteMemberResponse(r: WireReader, end: number): PromoteMe
 export const PromoteMemberResponse: MessageType<PromoteMemberResponse> = {
   typeName: 'understudy.v1.PromoteMemberResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
-    describeField(3, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => LadderMember,
+    }),
+    /* @__PURE__ */ describeField(3, 'changed', 'changed', 'changed', 'bool'),
   ],
   create(init?: Partial<PromoteMemberResponse>): PromoteMemberResponse {
     return { header: init?.header, members: init?.members ?? [], changed: init?.changed ?? false };
@@ -3730,7 +3804,7 @@ export function readDemoteMemberRequest(r: WireReader, end: number): DemoteMembe
 
 export const DemoteMemberRequest: MessageType<DemoteMemberRequest> = {
   typeName: 'understudy.v1.DemoteMemberRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
   create(init?: Partial<DemoteMemberRequest>): DemoteMemberRequest {
     return { id: init?.id ?? 0 };
   },
@@ -3811,9 +3885,12 @@ export function readDemoteMemberResponse(r: WireReader, end: number): DemoteMemb
 export const DemoteMemberResponse: MessageType<DemoteMemberResponse> = {
   typeName: 'understudy.v1.DemoteMemberResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
-    describeField(3, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => LadderMember,
+    }),
+    /* @__PURE__ */ describeField(3, 'changed', 'changed', 'changed', 'bool'),
   ],
   create(init?: Partial<DemoteMemberResponse>): DemoteMemberResponse {
     return { header: init?.header, members: init?.members ?? [], changed: init?.changed ?? false };
@@ -3904,10 +3981,10 @@ export function readReplaceMemberRequest(r: WireReader, end: number): ReplaceMem
 export const ReplaceMemberRequest: MessageType<ReplaceMemberRequest> = {
   typeName: 'understudy.v1.ReplaceMemberRequest',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    describeField(2, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(3, 'zone', 'zone', 'zone', 'string'),
-    describeField(4, 'name', 'name', 'name', 'string', { oneof: '_name' }),
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(3, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(4, 'name', 'name', 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<ReplaceMemberRequest>): ReplaceMemberRequest {
     return { id: init?.id ?? 0, peerUrls: init?.peerUrls ?? [], zone: init?.zone ?? '', name: init?.name };
@@ -3990,9 +4067,12 @@ export function readReplaceMemberResponse(r: WireReader, end: number): ReplaceMe
 export const ReplaceMemberResponse: MessageType<ReplaceMemberResponse> = {
   typeName: 'understudy.v1.ReplaceMemberResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'member', 'member', 'member', 'message', { messageType: () => LadderMember }),
-    describeField(3, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'member', 'member', 'member', 'message', { messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => LadderMember,
+    }),
   ],
   create(init?: Partial<ReplaceMemberResponse>): ReplaceMemberResponse {
     return { header: init?.header, member: init?.member, members: init?.members ?? [] };
@@ -4060,7 +4140,10 @@ export function readDrainRequest(r: WireReader, end: number): DrainRequest {
 
 export const DrainRequest: MessageType<DrainRequest> = {
   typeName: 'understudy.v1.DrainRequest',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64'), describeField(2, 'cancel', 'cancel', 'cancel', 'bool')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'cancel', 'cancel', 'cancel', 'bool'),
+  ],
   create(init?: Partial<DrainRequest>): DrainRequest {
     return { id: init?.id ?? 0, cancel: init?.cancel ?? false };
   },
@@ -4130,8 +4213,11 @@ export function readDrainResponse(r: WireReader, end: number): DrainResponse {
 export const DrainResponse: MessageType<DrainResponse> = {
   typeName: 'understudy.v1.DrainResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => LadderMember,
+    }),
   ],
   create(init?: Partial<DrainResponse>): DrainResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -4241,8 +4327,8 @@ export function readPauseResponse(r: WireReader, end: number): PauseResponse {
 export const PauseResponse: MessageType<PauseResponse> = {
   typeName: 'understudy.v1.PauseResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'changed', 'changed', 'changed', 'bool'),
   ],
   create(init?: Partial<PauseResponse>): PauseResponse {
     return { header: init?.header, changed: init?.changed ?? false };
@@ -4352,8 +4438,8 @@ export function readResumeResponse(r: WireReader, end: number): ResumeResponse {
 export const ResumeResponse: MessageType<ResumeResponse> = {
   typeName: 'understudy.v1.ResumeResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'changed', 'changed', 'changed', 'bool'),
   ],
   create(init?: Partial<ResumeResponse>): ResumeResponse {
     return { header: init?.header, changed: init?.changed ?? false };
@@ -4464,8 +4550,8 @@ export function readStandbyListResponse(r: WireReader, end: number): StandbyList
 export const StandbyListResponse: MessageType<StandbyListResponse> = {
   typeName: 'understudy.v1.StandbyListResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'standbys', 'standbys', 'standbys', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'standbys', 'standbys', 'standbys', 'message', {
       repeated: true,
       messageType: () => StandbyEntry,
     }),
@@ -4713,23 +4799,23 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
 export const StandbyEntry: MessageType<StandbyEntry> = {
   typeName: 'understudy.v1.StandbyEntry',
   fields: [
-    describeField(1, 'registration', 'registration', 'registration', 'string'),
-    describeField(2, 'name', 'name', 'name', 'string'),
-    describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    describeField(5, 'zone', 'zone', 'zone', 'string'),
-    describeField(6, 'standby_only', 'standbyOnly', 'standbyOnly', 'bool'),
-    describeField(7, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
-    describeField(8, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
-    describeField(9, 'connected', 'connected', 'connected', 'bool'),
-    describeField(10, 'silent_ms', 'silentMs', 'silentMs', 'uint64'),
-    describeField(11, 'reserved', 'reserved', 'reserved', 'bool'),
-    describeField(12, 'reserved_for', 'reservedFor', 'reservedFor', 'uint64'),
-    describeField(13, 'drained', 'drained', 'drained', 'bool'),
-    describeField(14, 'failed_activations', 'failedActivations', 'failedActivations', 'uint64'),
-    describeField(15, 'purpose', 'purpose', 'purpose', 'string'),
-    describeField(16, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
-    describeField(20, 'verdict', 'verdict', 'verdict', 'message', {
+    /* @__PURE__ */ describeField(1, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(6, 'standby_only', 'standbyOnly', 'standbyOnly', 'bool'),
+    /* @__PURE__ */ describeField(7, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'connected', 'connected', 'connected', 'bool'),
+    /* @__PURE__ */ describeField(10, 'silent_ms', 'silentMs', 'silentMs', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'reserved', 'reserved', 'reserved', 'bool'),
+    /* @__PURE__ */ describeField(12, 'reserved_for', 'reservedFor', 'reservedFor', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'drained', 'drained', 'drained', 'bool'),
+    /* @__PURE__ */ describeField(14, 'failed_activations', 'failedActivations', 'failedActivations', 'uint64'),
+    /* @__PURE__ */ describeField(15, 'purpose', 'purpose', 'purpose', 'string'),
+    /* @__PURE__ */ describeField(16, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
+    /* @__PURE__ */ describeField(20, 'verdict', 'verdict', 'verdict', 'message', {
       oneof: '_verdict',
       messageType: () => MachineVerdict,
     }),
@@ -4809,7 +4895,7 @@ export function readStandbyApproveRequest(r: WireReader, end: number): StandbyAp
 
 export const StandbyApproveRequest: MessageType<StandbyApproveRequest> = {
   typeName: 'understudy.v1.StandbyApproveRequest',
-  fields: [describeField(1, 'standby', 'standby', 'standby', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'standby', 'standby', 'standby', 'string')],
   create(init?: Partial<StandbyApproveRequest>): StandbyApproveRequest {
     return { standby: init?.standby ?? '' };
   },
@@ -4890,9 +4976,9 @@ export function readStandbyApproveResponse(r: WireReader, end: number): StandbyA
 export const StandbyApproveResponse: MessageType<StandbyApproveResponse> = {
   typeName: 'understudy.v1.StandbyApproveResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'standby', 'standby', 'standby', 'message', { messageType: () => StandbyEntry }),
-    describeField(3, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'standby', 'standby', 'standby', 'message', { messageType: () => StandbyEntry }),
+    /* @__PURE__ */ describeField(3, 'changed', 'changed', 'changed', 'bool'),
   ],
   create(init?: Partial<StandbyApproveResponse>): StandbyApproveResponse {
     return { header: init?.header, standby: init?.standby, changed: init?.changed ?? false };
@@ -4991,7 +5077,7 @@ export function readLocateResponse(r: WireReader, end: number): LocateResponse {
 
 export const LocateResponse: MessageType<LocateResponse> = {
   typeName: 'understudy.v1.LocateResponse',
-  fields: [describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true })],
+  fields: [/* @__PURE__ */ describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true })],
   create(init?: Partial<LocateResponse>): LocateResponse {
     return { peerUrls: init?.peerUrls ?? [] };
   },
@@ -5225,22 +5311,24 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
 export const StandbyReport: MessageType<StandbyReport> = {
   typeName: 'understudy.v1.StandbyReport',
   fields: [
-    describeField(1, 'registration', 'registration', 'registration', 'string'),
-    describeField(2, 'name', 'name', 'name', 'string'),
-    describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    describeField(5, 'zone', 'zone', 'zone', 'string'),
-    describeField(6, 'standby_only', 'standbyOnly', 'standbyOnly', 'bool'),
-    describeField(7, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
-    describeField(8, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
-    describeField(9, 'cluster_ID', 'clusterID', 'clusterId', 'uint64'),
-    describeField(10, 'leaving', 'leaving', 'leaving', 'bool'),
-    describeField(11, 'config_index', 'configIndex', 'configIndex', 'uint64'),
-    describeField(12, 'proof', 'proof', 'proof', 'bytes', { oneof: '_proof' }),
-    describeField(13, 'watch', 'watch', 'watch', 'bool', { oneof: '_watch' }),
-    describeField(15, 'more_proofs', 'moreProofs', 'moreProofs', 'bytes', { oneof: '_more_proofs' }),
-    describeField(16, 'kept_folders', 'keptFolders', 'keptFolders', 'string', { oneof: '_kept_folders' }),
-    describeField(17, 'kept_bytes', 'keptBytes', 'keptBytes', 'uint64', { oneof: '_kept_bytes' }),
+    /* @__PURE__ */ describeField(1, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(6, 'standby_only', 'standbyOnly', 'standbyOnly', 'bool'),
+    /* @__PURE__ */ describeField(7, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'cluster_ID', 'clusterID', 'clusterId', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'leaving', 'leaving', 'leaving', 'bool'),
+    /* @__PURE__ */ describeField(11, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    /* @__PURE__ */ describeField(12, 'proof', 'proof', 'proof', 'bytes', { oneof: '_proof' }),
+    /* @__PURE__ */ describeField(13, 'watch', 'watch', 'watch', 'bool', { oneof: '_watch' }),
+    /* @__PURE__ */ describeField(15, 'more_proofs', 'moreProofs', 'moreProofs', 'bytes', { oneof: '_more_proofs' }),
+    /* @__PURE__ */ describeField(16, 'kept_folders', 'keptFolders', 'keptFolders', 'string', {
+      oneof: '_kept_folders',
+    }),
+    /* @__PURE__ */ describeField(17, 'kept_bytes', 'keptBytes', 'keptBytes', 'uint64', { oneof: '_kept_bytes' }),
   ],
   create(init?: Partial<StandbyReport>): StandbyReport {
     return {
@@ -5462,19 +5550,24 @@ export function readStandbyInstruction(r: WireReader, end: number): StandbyInstr
 export const StandbyInstruction: MessageType<StandbyInstruction> = {
   typeName: 'understudy.v1.StandbyInstruction',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'cluster_ID', 'clusterID', 'clusterId', 'uint64'),
-    describeField(3, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
-    describeField(4, 'leader', 'leader', 'leader', 'uint64'),
-    describeField(5, 'policy', 'policy', 'policy', 'message', { messageType: () => StandbyPolicy }),
-    describeField(6, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
-    describeField(7, 'reserved', 'reserved', 'reserved', 'bool'),
-    describeField(8, 'activation', 'activation', 'activation', 'message', { messageType: () => StandbyActivation }),
-    describeField(9, 'removal', 'removal', 'removal', 'message', { messageType: () => StandbyRemoval }),
-    describeField(10, 'config_index', 'configIndex', 'configIndex', 'uint64'),
-    describeField(11, 'challenge', 'challenge', 'challenge', 'bytes', { oneof: '_challenge' }),
-    describeField(12, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
-    describeField(13, 'unfit', 'unfit', 'unfit', 'string', { oneof: '_unfit' }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'cluster_ID', 'clusterID', 'clusterId', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => Member,
+    }),
+    /* @__PURE__ */ describeField(4, 'leader', 'leader', 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'policy', 'policy', 'policy', 'message', { messageType: () => StandbyPolicy }),
+    /* @__PURE__ */ describeField(6, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'reserved', 'reserved', 'reserved', 'bool'),
+    /* @__PURE__ */ describeField(8, 'activation', 'activation', 'activation', 'message', {
+      messageType: () => StandbyActivation,
+    }),
+    /* @__PURE__ */ describeField(9, 'removal', 'removal', 'removal', 'message', { messageType: () => StandbyRemoval }),
+    /* @__PURE__ */ describeField(10, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'challenge', 'challenge', 'challenge', 'bytes', { oneof: '_challenge' }),
+    /* @__PURE__ */ describeField(12, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
+    /* @__PURE__ */ describeField(13, 'unfit', 'unfit', 'unfit', 'string', { oneof: '_unfit' }),
   ],
   create(init?: Partial<StandbyInstruction>): StandbyInstruction {
     return {
@@ -5569,9 +5662,9 @@ export function readStandbyPolicy(r: WireReader, end: number): StandbyPolicy {
 export const StandbyPolicy: MessageType<StandbyPolicy> = {
   typeName: 'understudy.v1.StandbyPolicy',
   fields: [
-    describeField(1, 'active_size', 'activeSize', 'activeSize', 'uint64'),
-    describeField(2, 'sync_interval_ms', 'syncIntervalMs', 'syncIntervalMs', 'uint64'),
-    describeField(3, 'remove_delay_ms', 'removeDelayMs', 'removeDelayMs', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'active_size', 'activeSize', 'activeSize', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'sync_interval_ms', 'syncIntervalMs', 'syncIntervalMs', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'remove_delay_ms', 'removeDelayMs', 'removeDelayMs', 'uint64'),
   ],
   create(init?: Partial<StandbyPolicy>): StandbyPolicy {
     return {
@@ -5656,9 +5749,9 @@ export function readStandbyActivation(r: WireReader, end: number): StandbyActiva
 export const StandbyActivation: MessageType<StandbyActivation> = {
   typeName: 'understudy.v1.StandbyActivation',
   fields: [
-    describeField(1, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    describeField(2, 'token', 'token', 'token', 'string'),
-    describeField(3, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'member_ID', 'memberID', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'token', 'token', 'token', 'string'),
+    /* @__PURE__ */ describeField(3, 'config_index', 'configIndex', 'configIndex', 'uint64'),
   ],
   create(init?: Partial<StandbyActivation>): StandbyActivation {
     return { memberId: init?.memberId ?? 0, token: init?.token ?? '', configIndex: init?.configIndex ?? 0 };
@@ -5729,8 +5822,8 @@ export function readStandbyRemoval(r: WireReader, end: number): StandbyRemoval {
 export const StandbyRemoval: MessageType<StandbyRemoval> = {
   typeName: 'understudy.v1.StandbyRemoval',
   fields: [
-    describeField(1, 'reason', 'reason', 'reason', 'string'),
-    describeField(2, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(1, 'reason', 'reason', 'reason', 'string'),
+    /* @__PURE__ */ describeField(2, 'text', 'text', 'text', 'string'),
   ],
   create(init?: Partial<StandbyRemoval>): StandbyRemoval {
     return { reason: init?.reason ?? '', text: init?.text ?? '' };
@@ -5811,9 +5904,9 @@ export function readLeaveRequest(r: WireReader, end: number): LeaveRequest {
 export const LeaveRequest: MessageType<LeaveRequest> = {
   typeName: 'understudy.v1.LeaveRequest',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    describeField(2, 'timeout_ms', 'timeoutMs', 'timeoutMs', 'uint64'),
-    describeField(3, 'stops', 'stops', 'stops', 'bool'),
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'timeout_ms', 'timeoutMs', 'timeoutMs', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'stops', 'stops', 'stops', 'bool'),
   ],
   create(init?: Partial<LeaveRequest>): LeaveRequest {
     return { id: init?.id ?? 0, timeoutMs: init?.timeoutMs ?? 0, stops: init?.stops ?? false };
@@ -5894,9 +5987,9 @@ export function readLeaveResponse(r: WireReader, end: number): LeaveResponse {
 export const LeaveResponse: MessageType<LeaveResponse> = {
   typeName: 'understudy.v1.LeaveResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'left', 'left', 'left', 'bool'),
-    describeField(3, 'waits_for', 'waitsFor', 'waitsFor', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'left', 'left', 'left', 'bool'),
+    /* @__PURE__ */ describeField(3, 'waits_for', 'waitsFor', 'waitsFor', 'string'),
   ],
   create(init?: Partial<LeaveResponse>): LeaveResponse {
     return { header: init?.header, left: init?.left ?? false, waitsFor: init?.waitsFor ?? '' };
@@ -5967,8 +6060,8 @@ export function readObserveRequest(r: WireReader, end: number): ObserveRequest {
 export const ObserveRequest: MessageType<ObserveRequest> = {
   typeName: 'understudy.v1.ObserveRequest',
   fields: [
-    describeField(1, 'user', 'user', 'user', 'string'),
-    describeField(2, 'password', 'password', 'password', 'string'),
+    /* @__PURE__ */ describeField(1, 'user', 'user', 'user', 'string'),
+    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
   ],
   create(init?: Partial<ObserveRequest>): ObserveRequest {
     return { user: init?.user ?? '', password: init?.password ?? '' };
@@ -6062,10 +6155,16 @@ export function readObservation(r: WireReader, end: number): Observation {
 export const Observation: MessageType<Observation> = {
   typeName: 'understudy.v1.Observation',
   fields: [
-    describeField(1, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
-    describeField(2, 'events', 'events', 'events', 'message', { repeated: true, messageType: () => ClusterEvent }),
-    describeField(3, 'series', 'series', 'series', 'message', { repeated: true, messageType: () => MemberSeries }),
-    describeField(4, 'whole', 'whole', 'whole', 'bool'),
+    /* @__PURE__ */ describeField(1, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
+    /* @__PURE__ */ describeField(2, 'events', 'events', 'events', 'message', {
+      repeated: true,
+      messageType: () => ClusterEvent,
+    }),
+    /* @__PURE__ */ describeField(3, 'series', 'series', 'series', 'message', {
+      repeated: true,
+      messageType: () => MemberSeries,
+    }),
+    /* @__PURE__ */ describeField(4, 'whole', 'whole', 'whole', 'bool'),
   ],
   create(init?: Partial<Observation>): Observation {
     return { state: init?.state, events: init?.events ?? [], series: init?.series ?? [], whole: init?.whole ?? false };
@@ -6349,28 +6448,44 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
 export const ClusterState: MessageType<ClusterState> = {
   typeName: 'understudy.v1.ClusterState',
   fields: [
-    describeField(1, 'condition', 'condition', 'condition', 'string'),
-    describeField(2, 'summary', 'summary', 'summary', 'string'),
-    describeField(3, 'advice', 'advice', 'advice', 'string', { repeated: true }),
-    describeField(4, 'served_by', 'servedBy', 'servedBy', 'uint64'),
-    describeField(5, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    describeField(6, 'confirmed', 'confirmed', 'confirmed', 'bool'),
-    describeField(7, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
-    describeField(8, 'status', 'status', 'status', 'message', { messageType: () => ClusterStatusResponse }),
-    describeField(9, 'standbys', 'standbys', 'standbys', 'message', {
+    /* @__PURE__ */ describeField(1, 'condition', 'condition', 'condition', 'string'),
+    /* @__PURE__ */ describeField(2, 'summary', 'summary', 'summary', 'string'),
+    /* @__PURE__ */ describeField(3, 'advice', 'advice', 'advice', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'served_by', 'servedBy', 'servedBy', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'confirmed', 'confirmed', 'confirmed', 'bool'),
+    /* @__PURE__ */ describeField(7, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'status', 'status', 'status', 'message', {
+      messageType: () => ClusterStatusResponse,
+    }),
+    /* @__PURE__ */ describeField(9, 'standbys', 'standbys', 'standbys', 'message', {
       repeated: true,
       messageType: () => StandbyEntry,
     }),
-    describeField(10, 'reports', 'reports', 'reports', 'message', { repeated: true, messageType: () => MemberReport }),
-    describeField(11, 'policy', 'policy', 'policy', 'message', { repeated: true, messageType: () => PolicySetting }),
-    describeField(12, 'next', 'next', 'next', 'message', { repeated: true, messageType: () => TimelineStep }),
-    describeField(13, 'alarms', 'alarms', 'alarms', 'message', { repeated: true, messageType: () => ClusterAlarm }),
-    describeField(14, 'cluster_version', 'clusterVersion', 'clusterVersion', 'uint64'),
-    describeField(15, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
-    describeField(16, 'notes', 'notes', 'notes', 'string', { repeated: true }),
-    describeField(17, 'migration', 'migration', 'migration', 'message', { messageType: () => MigrationStatus }),
-    describeField(18, 'backup', 'backup', 'backup', 'message', { messageType: () => BackupStatus }),
-    describeField(19, 'problems', 'problems', 'problems', 'message', {
+    /* @__PURE__ */ describeField(10, 'reports', 'reports', 'reports', 'message', {
+      repeated: true,
+      messageType: () => MemberReport,
+    }),
+    /* @__PURE__ */ describeField(11, 'policy', 'policy', 'policy', 'message', {
+      repeated: true,
+      messageType: () => PolicySetting,
+    }),
+    /* @__PURE__ */ describeField(12, 'next', 'next', 'next', 'message', {
+      repeated: true,
+      messageType: () => TimelineStep,
+    }),
+    /* @__PURE__ */ describeField(13, 'alarms', 'alarms', 'alarms', 'message', {
+      repeated: true,
+      messageType: () => ClusterAlarm,
+    }),
+    /* @__PURE__ */ describeField(14, 'cluster_version', 'clusterVersion', 'clusterVersion', 'uint64'),
+    /* @__PURE__ */ describeField(15, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
+    /* @__PURE__ */ describeField(16, 'notes', 'notes', 'notes', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(17, 'migration', 'migration', 'migration', 'message', {
+      messageType: () => MigrationStatus,
+    }),
+    /* @__PURE__ */ describeField(18, 'backup', 'backup', 'backup', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(19, 'problems', 'problems', 'problems', 'message', {
       oneof: '_problems',
       messageType: () => ProblemList,
     }),
@@ -6635,28 +6750,31 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
 export const MemberReport: MessageType<MemberReport> = {
   typeName: 'understudy.v1.MemberReport',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    describeField(2, 'version', 'version', 'version', 'string'),
-    describeField(3, 'started_ms', 'startedMs', 'startedMs', 'uint64'),
-    describeField(4, 'role_since_ms', 'roleSinceMs', 'roleSinceMs', 'uint64'),
-    describeField(5, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64'),
-    describeField(6, 'used_bytes', 'usedBytes', 'usedBytes', 'uint64'),
-    describeField(7, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
-    describeField(8, 'free_bytes', 'freeBytes', 'freeBytes', 'uint64', { oneof: '_free_bytes' }),
-    describeField(9, 'keys', 'keys', 'keys', 'uint64'),
-    describeField(10, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
-    describeField(11, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
-    describeField(12, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
-    describeField(13, 'log_end', 'logEnd', 'logEnd', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
-    describeField(14, 'problems', 'problems', 'problems', 'message', {
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(3, 'started_ms', 'startedMs', 'startedMs', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'role_since_ms', 'roleSinceMs', 'roleSinceMs', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'used_bytes', 'usedBytes', 'usedBytes', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'free_bytes', 'freeBytes', 'freeBytes', 'uint64', { oneof: '_free_bytes' }),
+    /* @__PURE__ */ describeField(9, 'keys', 'keys', 'keys', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
+    /* @__PURE__ */ describeField(12, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'log_end', 'logEnd', 'logEnd', 'message', {
+      oneof: '_log_end',
+      messageType: () => LogEnd,
+    }),
+    /* @__PURE__ */ describeField(14, 'problems', 'problems', 'problems', 'message', {
       oneof: '_problems',
       messageType: () => ProblemList,
     }),
-    describeField(20, 'integrity', 'integrity', 'integrity', 'message', {
+    /* @__PURE__ */ describeField(20, 'integrity', 'integrity', 'integrity', 'message', {
       oneof: '_integrity',
       messageType: () => IntegrityReport,
     }),
-    describeField(21, 'performance', 'performance', 'performance', 'message', {
+    /* @__PURE__ */ describeField(21, 'performance', 'performance', 'performance', 'message', {
       oneof: '_performance',
       messageType: () => MemberPerformance,
     }),
@@ -6767,10 +6885,10 @@ export function readClusterAlarm(r: WireReader, end: number): ClusterAlarm {
 export const ClusterAlarm: MessageType<ClusterAlarm> = {
   typeName: 'understudy.v1.ClusterAlarm',
   fields: [
-    describeField(1, 'kind', 'kind', 'kind', 'string'),
-    describeField(2, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    describeField(3, 'text', 'text', 'text', 'string'),
-    describeField(4, 'advice', 'advice', 'advice', 'string'),
+    /* @__PURE__ */ describeField(1, 'kind', 'kind', 'kind', 'string'),
+    /* @__PURE__ */ describeField(2, 'member_ID', 'memberID', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'advice', 'advice', 'advice', 'string'),
   ],
   create(init?: Partial<ClusterAlarm>): ClusterAlarm {
     return {
@@ -6933,16 +7051,16 @@ export function readClusterEvent(r: WireReader, end: number): ClusterEvent {
 export const ClusterEvent: MessageType<ClusterEvent> = {
   typeName: 'understudy.v1.ClusterEvent',
   fields: [
-    describeField(1, 'sequence', 'sequence', 'sequence', 'uint64'),
-    describeField(2, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    describeField(3, 'term', 'term', 'term', 'uint64'),
-    describeField(4, 'kind', 'kind', 'kind', 'string'),
-    describeField(5, 'type', 'type', 'type', 'string'),
-    describeField(6, 'text', 'text', 'text', 'string'),
-    describeField(7, 'outcome', 'outcome', 'outcome', 'string'),
-    describeField(8, 'detail', 'detail', 'detail', 'string'),
-    describeField(9, 'user', 'user', 'user', 'string'),
-    describeField(10, 'member', 'member', 'member', 'string'),
+    /* @__PURE__ */ describeField(1, 'sequence', 'sequence', 'sequence', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'term', 'term', 'term', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'kind', 'kind', 'kind', 'string'),
+    /* @__PURE__ */ describeField(5, 'type', 'type', 'type', 'string'),
+    /* @__PURE__ */ describeField(6, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(7, 'outcome', 'outcome', 'outcome', 'string'),
+    /* @__PURE__ */ describeField(8, 'detail', 'detail', 'detail', 'string'),
+    /* @__PURE__ */ describeField(9, 'user', 'user', 'user', 'string'),
+    /* @__PURE__ */ describeField(10, 'member', 'member', 'member', 'string'),
   ],
   create(init?: Partial<ClusterEvent>): ClusterEvent {
     return {
@@ -7025,8 +7143,11 @@ export function readMemberSeries(r: WireReader, end: number): MemberSeries {
 export const MemberSeries: MessageType<MemberSeries> = {
   typeName: 'understudy.v1.MemberSeries',
   fields: [
-    describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    describeField(2, 'samples', 'samples', 'samples', 'message', { repeated: true, messageType: () => MemberSample }),
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'samples', 'samples', 'samples', 'message', {
+      repeated: true,
+      messageType: () => MemberSample,
+    }),
   ],
   create(init?: Partial<MemberSeries>): MemberSeries {
     return { id: init?.id ?? 0, samples: init?.samples ?? [] };
@@ -7150,13 +7271,13 @@ export function readMemberSample(r: WireReader, end: number): MemberSample {
 export const MemberSample: MessageType<MemberSample> = {
   typeName: 'understudy.v1.MemberSample',
   fields: [
-    describeField(1, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    describeField(2, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
-    describeField(3, 'writes', 'writes', 'writes', 'uint64'),
-    describeField(4, 'reads', 'reads', 'reads', 'uint64'),
-    describeField(5, 'write_us', 'writeUs', 'writeUs', 'uint64'),
-    describeField(6, 'read_us', 'readUs', 'readUs', 'uint64'),
-    describeField(7, 'lag', 'lag', 'lag', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'writes', 'writes', 'writes', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'reads', 'reads', 'reads', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'write_us', 'writeUs', 'writeUs', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'read_us', 'readUs', 'readUs', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'lag', 'lag', 'lag', 'uint64'),
   ],
   create(init?: Partial<MemberSample>): MemberSample {
     return {
@@ -7235,8 +7356,10 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 export const ReportRequest: MessageType<ReportRequest> = {
   typeName: 'understudy.v1.ReportRequest',
   fields: [
-    describeField(1, 'samples_after_ms', 'samplesAfterMs', 'samplesAfterMs', 'uint64', { oneof: '_samples_after_ms' }),
-    describeField(2, 'with_state', 'withState', 'withState', 'bool'),
+    /* @__PURE__ */ describeField(1, 'samples_after_ms', 'samplesAfterMs', 'samplesAfterMs', 'uint64', {
+      oneof: '_samples_after_ms',
+    }),
+    /* @__PURE__ */ describeField(2, 'with_state', 'withState', 'withState', 'bool'),
   ],
   create(init?: Partial<ReportRequest>): ReportRequest {
     return { samplesAfterMs: init?.samplesAfterMs, withState: init?.withState ?? false };
@@ -7318,9 +7441,12 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
 export const ReportResponse: MessageType<ReportResponse> = {
   typeName: 'understudy.v1.ReportResponse',
   fields: [
-    describeField(1, 'report', 'report', 'report', 'message', { messageType: () => MemberReport }),
-    describeField(2, 'samples', 'samples', 'samples', 'message', { repeated: true, messageType: () => MemberSample }),
-    describeField(3, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
+    /* @__PURE__ */ describeField(1, 'report', 'report', 'report', 'message', { messageType: () => MemberReport }),
+    /* @__PURE__ */ describeField(2, 'samples', 'samples', 'samples', 'message', {
+      repeated: true,
+      messageType: () => MemberSample,
+    }),
+    /* @__PURE__ */ describeField(3, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
   ],
   create(init?: Partial<ReportResponse>): ReportResponse {
     return { report: init?.report, samples: init?.samples ?? [], state: init?.state };
@@ -7425,11 +7551,14 @@ export function readWhatIfRequest(r: WireReader, end: number): WhatIfRequest {
 export const WhatIfRequest: MessageType<WhatIfRequest> = {
   typeName: 'understudy.v1.WhatIfRequest',
   fields: [
-    describeField(1, 'fail', 'fail', 'fail', 'string', { repeated: true }),
-    describeField(2, 'fail_zones', 'failZones', 'failZones', 'string', { repeated: true }),
-    describeField(3, 'policy', 'policy', 'policy', 'message', { repeated: true, messageType: () => PolicyField }),
-    describeField(4, 'command', 'command', 'command', 'message', { messageType: () => WhatIfCommand }),
-    describeField(5, 'ignore_paused', 'ignorePaused', 'ignorePaused', 'bool'),
+    /* @__PURE__ */ describeField(1, 'fail', 'fail', 'fail', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'fail_zones', 'failZones', 'failZones', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(3, 'policy', 'policy', 'policy', 'message', {
+      repeated: true,
+      messageType: () => PolicyField,
+    }),
+    /* @__PURE__ */ describeField(4, 'command', 'command', 'command', 'message', { messageType: () => WhatIfCommand }),
+    /* @__PURE__ */ describeField(5, 'ignore_paused', 'ignorePaused', 'ignorePaused', 'bool'),
   ],
   create(init?: Partial<WhatIfRequest>): WhatIfRequest {
     return {
@@ -7561,13 +7690,13 @@ export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
 export const WhatIfCommand: MessageType<WhatIfCommand> = {
   typeName: 'understudy.v1.WhatIfCommand',
   fields: [
-    describeField(1, 'type', 'type', 'type', 'string'),
-    describeField(2, 'machine', 'machine', 'machine', 'string'),
-    describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    describeField(4, 'role', 'role', 'role', 'string'),
-    describeField(5, 'promote', 'promote', 'promote', 'string'),
-    describeField(6, 'zone', 'zone', 'zone', 'string'),
-    describeField(7, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'type', 'type', 'type', 'string'),
+    /* @__PURE__ */ describeField(2, 'machine', 'machine', 'machine', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'role', 'role', 'role', 'string'),
+    /* @__PURE__ */ describeField(5, 'promote', 'promote', 'promote', 'string'),
+    /* @__PURE__ */ describeField(6, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(7, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
   ],
   create(init?: Partial<WhatIfCommand>): WhatIfCommand {
     return {
@@ -7713,14 +7842,20 @@ export function readWhatIfResponse(r: WireReader, end: number): WhatIfResponse {
 export const WhatIfResponse: MessageType<WhatIfResponse> = {
   typeName: 'understudy.v1.WhatIfResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'summary', 'summary', 'summary', 'string'),
-    describeField(3, 'refusal', 'refusal', 'refusal', 'string'),
-    describeField(4, 'steps', 'steps', 'steps', 'message', { repeated: true, messageType: () => TimelineStep }),
-    describeField(5, 'holds', 'holds', 'holds', 'message', { repeated: true, messageType: () => PlanHold }),
-    describeField(6, 'lowest_tolerance', 'lowestTolerance', 'lowestTolerance', 'uint64'),
-    describeField(7, 'loses_quorum', 'losesQuorum', 'losesQuorum', 'bool'),
-    describeField(8, 'assumptions', 'assumptions', 'assumptions', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'summary', 'summary', 'summary', 'string'),
+    /* @__PURE__ */ describeField(3, 'refusal', 'refusal', 'refusal', 'string'),
+    /* @__PURE__ */ describeField(4, 'steps', 'steps', 'steps', 'message', {
+      repeated: true,
+      messageType: () => TimelineStep,
+    }),
+    /* @__PURE__ */ describeField(5, 'holds', 'holds', 'holds', 'message', {
+      repeated: true,
+      messageType: () => PlanHold,
+    }),
+    /* @__PURE__ */ describeField(6, 'lowest_tolerance', 'lowestTolerance', 'lowestTolerance', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'loses_quorum', 'losesQuorum', 'losesQuorum', 'bool'),
+    /* @__PURE__ */ describeField(8, 'assumptions', 'assumptions', 'assumptions', 'string', { repeated: true }),
   ],
   create(init?: Partial<WhatIfResponse>): WhatIfResponse {
     return {
@@ -7854,13 +7989,13 @@ export function readTimelineStep(r: WireReader, end: number): TimelineStep {
 export const TimelineStep: MessageType<TimelineStep> = {
   typeName: 'understudy.v1.TimelineStep',
   fields: [
-    describeField(1, 'after_ms', 'afterMs', 'afterMs', 'uint64'),
-    describeField(2, 'type', 'type', 'type', 'string'),
-    describeField(3, 'text', 'text', 'text', 'string'),
-    describeField(4, 'failure_tolerance', 'failureTolerance', 'failureTolerance', 'uint64'),
-    describeField(5, 'voters', 'voters', 'voters', 'uint64'),
-    describeField(6, 'answering_voters', 'answeringVoters', 'answeringVoters', 'uint64'),
-    describeField(7, 'machines', 'machines', 'machines', 'message', {
+    /* @__PURE__ */ describeField(1, 'after_ms', 'afterMs', 'afterMs', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'type', 'type', 'type', 'string'),
+    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'failure_tolerance', 'failureTolerance', 'failureTolerance', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'voters', 'voters', 'voters', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'answering_voters', 'answeringVoters', 'answeringVoters', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'machines', 'machines', 'machines', 'message', {
       repeated: true,
       messageType: () => TimelineMachine,
     }),
@@ -7972,11 +8107,11 @@ export function readTimelineMachine(r: WireReader, end: number): TimelineMachine
 export const TimelineMachine: MessageType<TimelineMachine> = {
   typeName: 'understudy.v1.TimelineMachine',
   fields: [
-    describeField(1, 'key', 'key', 'key', 'string'),
-    describeField(2, 'name', 'name', 'name', 'string'),
-    describeField(3, 'role', 'role', 'role', 'string'),
-    describeField(4, 'zone', 'zone', 'zone', 'string'),
-    describeField(5, 'up', 'up', 'up', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'string'),
+    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'role', 'role', 'role', 'string'),
+    /* @__PURE__ */ describeField(4, 'zone', 'zone', 'zone', 'string'),
+    /* @__PURE__ */ describeField(5, 'up', 'up', 'up', 'bool'),
   ],
   create(init?: Partial<TimelineMachine>): TimelineMachine {
     return {
@@ -8136,12 +8271,12 @@ export function readWhoAmIResponse(r: WireReader, end: number): WhoAmIResponse {
 export const WhoAmIResponse: MessageType<WhoAmIResponse> = {
   typeName: 'understudy.v1.WhoAmIResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
-    describeField(3, 'user', 'user', 'user', 'string'),
-    describeField(4, 'roles', 'roles', 'roles', 'string', { repeated: true }),
-    describeField(5, 'admin', 'admin', 'admin', 'bool'),
-    describeField(6, 'permissions', 'permissions', 'permissions', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
+    /* @__PURE__ */ describeField(3, 'user', 'user', 'user', 'string'),
+    /* @__PURE__ */ describeField(4, 'roles', 'roles', 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'admin', 'admin', 'admin', 'bool'),
+    /* @__PURE__ */ describeField(6, 'permissions', 'permissions', 'permissions', 'message', {
       repeated: true,
       messageType: () => Permission,
     }),
@@ -8297,11 +8432,11 @@ export function readMigrationStatusResponse(r: WireReader, end: number): Migrati
 export const MigrationStatusResponse: MessageType<MigrationStatusResponse> = {
   typeName: 'understudy.v1.MigrationStatusResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'status', 'status', 'status', 'message', { messageType: () => MigrationStatus }),
-    describeField(3, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'int64'),
-    describeField(4, 'closed', 'closed', 'closed', 'bool', { oneof: '_closed' }),
-    describeField(5, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'status', 'status', 'status', 'message', { messageType: () => MigrationStatus }),
+    /* @__PURE__ */ describeField(3, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'int64'),
+    /* @__PURE__ */ describeField(4, 'closed', 'closed', 'closed', 'bool', { oneof: '_closed' }),
+    /* @__PURE__ */ describeField(5, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
       oneof: '_pinned_users',
       messageType: () => MigratedUsers,
     }),
@@ -8515,19 +8650,21 @@ export function readMigrationStatus(r: WireReader, end: number): MigrationStatus
 export const MigrationStatus: MessageType<MigrationStatus> = {
   typeName: 'understudy.v1.MigrationStatus',
   fields: [
-    describeField(1, 'phase', 'phase', 'phase', 'string'),
-    describeField(2, 'summary', 'summary', 'summary', 'string'),
-    describeField(3, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
-    describeField(4, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', { repeated: true }),
-    describeField(5, 'revision', 'revision', 'revision', 'int64'),
-    describeField(6, 'next_sub', 'nextSub', 'nextSub', 'uint32'),
-    describeField(7, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
-    describeField(8, 'driver', 'driver', 'driver', 'string'),
-    describeField(9, 'intent', 'intent', 'intent', 'string'),
-    describeField(10, 'silent_ms', 'silentMs', 'silentMs', 'int64'),
-    describeField(11, 'session', 'session', 'session', 'string'),
-    describeField(12, 'sequence', 'sequence', 'sequence', 'int64'),
-    describeField(13, 'proof', 'proof', 'proof', 'message', { messageType: () => MigrationProof }),
+    /* @__PURE__ */ describeField(1, 'phase', 'phase', 'phase', 'string'),
+    /* @__PURE__ */ describeField(2, 'summary', 'summary', 'summary', 'string'),
+    /* @__PURE__ */ describeField(3, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
+    /* @__PURE__ */ describeField(4, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', {
+      repeated: true,
+    }),
+    /* @__PURE__ */ describeField(5, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(6, 'next_sub', 'nextSub', 'nextSub', 'uint32'),
+    /* @__PURE__ */ describeField(7, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
+    /* @__PURE__ */ describeField(8, 'driver', 'driver', 'driver', 'string'),
+    /* @__PURE__ */ describeField(9, 'intent', 'intent', 'intent', 'string'),
+    /* @__PURE__ */ describeField(10, 'silent_ms', 'silentMs', 'silentMs', 'int64'),
+    /* @__PURE__ */ describeField(11, 'session', 'session', 'session', 'string'),
+    /* @__PURE__ */ describeField(12, 'sequence', 'sequence', 'sequence', 'int64'),
+    /* @__PURE__ */ describeField(13, 'proof', 'proof', 'proof', 'message', { messageType: () => MigrationProof }),
   ],
   create(init?: Partial<MigrationStatus>): MigrationStatus {
     return {
@@ -8742,17 +8879,29 @@ export function readMigrationStepRequest(r: WireReader, end: number): MigrationS
 export const MigrationStepRequest: MessageType<MigrationStepRequest> = {
   typeName: 'understudy.v1.MigrationStepRequest',
   fields: [
-    describeField(1, 'session', 'session', 'session', 'string'),
-    describeField(2, 'sequence', 'sequence', 'sequence', 'int64'),
-    describeField(3, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
-    describeField(4, 'at_ms', 'atMs', 'atMs', 'int64'),
-    describeField(5, 'claim', 'claim', 'claim', 'message', { oneof: 'step', messageType: () => MigrationClaim }),
-    describeField(6, 'history', 'history', 'history', 'message', { oneof: 'step', messageType: () => MigratedHistory }),
-    describeField(7, 'leases', 'leases', 'leases', 'message', { oneof: 'step', messageType: () => MigratedLeases }),
-    describeField(8, 'proof', 'proof', 'proof', 'message', { oneof: 'step', messageType: () => MigrationProof }),
-    describeField(9, 'phase', 'phase', 'phase', 'string', { oneof: 'step' }),
-    describeField(10, 'release', 'release', 'release', 'bool', { oneof: 'step' }),
-    describeField(11, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
+    /* @__PURE__ */ describeField(1, 'session', 'session', 'session', 'string'),
+    /* @__PURE__ */ describeField(2, 'sequence', 'sequence', 'sequence', 'int64'),
+    /* @__PURE__ */ describeField(3, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'at_ms', 'atMs', 'atMs', 'int64'),
+    /* @__PURE__ */ describeField(5, 'claim', 'claim', 'claim', 'message', {
+      oneof: 'step',
+      messageType: () => MigrationClaim,
+    }),
+    /* @__PURE__ */ describeField(6, 'history', 'history', 'history', 'message', {
+      oneof: 'step',
+      messageType: () => MigratedHistory,
+    }),
+    /* @__PURE__ */ describeField(7, 'leases', 'leases', 'leases', 'message', {
+      oneof: 'step',
+      messageType: () => MigratedLeases,
+    }),
+    /* @__PURE__ */ describeField(8, 'proof', 'proof', 'proof', 'message', {
+      oneof: 'step',
+      messageType: () => MigrationProof,
+    }),
+    /* @__PURE__ */ describeField(9, 'phase', 'phase', 'phase', 'string', { oneof: 'step' }),
+    /* @__PURE__ */ describeField(10, 'release', 'release', 'release', 'bool', { oneof: 'step' }),
+    /* @__PURE__ */ describeField(11, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
       oneof: '_pinned_users',
       messageType: () => MigratedUsers,
     }),
@@ -8869,11 +9018,13 @@ export function readMigrationClaim(r: WireReader, end: number): MigrationClaim {
 export const MigrationClaim: MessageType<MigrationClaim> = {
   typeName: 'understudy.v1.MigrationClaim',
   fields: [
-    describeField(1, 'intent', 'intent', 'intent', 'string'),
-    describeField(2, 'previous_session', 'previousSession', 'previousSession', 'string'),
-    describeField(3, 'driver', 'driver', 'driver', 'string'),
-    describeField(4, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
-    describeField(5, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'intent', 'intent', 'intent', 'string'),
+    /* @__PURE__ */ describeField(2, 'previous_session', 'previousSession', 'previousSession', 'string'),
+    /* @__PURE__ */ describeField(3, 'driver', 'driver', 'driver', 'string'),
+    /* @__PURE__ */ describeField(4, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
+    /* @__PURE__ */ describeField(5, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', {
+      repeated: true,
+    }),
   ],
   create(init?: Partial<MigrationClaim>): MigrationClaim {
     return {
@@ -8973,10 +9124,13 @@ export function readMigratedHistory(r: WireReader, end: number): MigratedHistory
 export const MigratedHistory: MessageType<MigratedHistory> = {
   typeName: 'understudy.v1.MigratedHistory',
   fields: [
-    describeField(1, 'changes', 'changes', 'changes', 'message', { repeated: true, messageType: () => MigratedChange }),
-    describeField(2, 'whole_revision', 'wholeRevision', 'wholeRevision', 'int64'),
-    describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
-    describeField(4, 'bump_revision', 'bumpRevision', 'bumpRevision', 'int64'),
+    /* @__PURE__ */ describeField(1, 'changes', 'changes', 'changes', 'message', {
+      repeated: true,
+      messageType: () => MigratedChange,
+    }),
+    /* @__PURE__ */ describeField(2, 'whole_revision', 'wholeRevision', 'wholeRevision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'bump_revision', 'bumpRevision', 'bumpRevision', 'int64'),
   ],
   create(init?: Partial<MigratedHistory>): MigratedHistory {
     return {
@@ -9111,14 +9265,14 @@ export function readMigratedChange(r: WireReader, end: number): MigratedChange {
 export const MigratedChange: MessageType<MigratedChange> = {
   typeName: 'understudy.v1.MigratedChange',
   fields: [
-    describeField(1, 'key', 'key', 'key', 'bytes'),
-    describeField(2, 'create_revision', 'createRevision', 'createRevision', 'int64'),
-    describeField(3, 'mod_revision', 'modRevision', 'modRevision', 'int64'),
-    describeField(4, 'version', 'version', 'version', 'int64'),
-    describeField(5, 'value', 'value', 'value', 'bytes'),
-    describeField(6, 'lease', 'lease', 'lease', 'exact64'),
-    describeField(7, 'sub', 'sub', 'sub', 'uint32'),
-    describeField(8, 'deleted', 'deleted', 'deleted', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'create_revision', 'createRevision', 'createRevision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'mod_revision', 'modRevision', 'modRevision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'int64'),
+    /* @__PURE__ */ describeField(5, 'value', 'value', 'value', 'bytes'),
+    /* @__PURE__ */ describeField(6, 'lease', 'lease', 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(7, 'sub', 'sub', 'sub', 'uint32'),
+    /* @__PURE__ */ describeField(8, 'deleted', 'deleted', 'deleted', 'bool'),
   ],
   create(init?: Partial<MigratedChange>): MigratedChange {
     return {
@@ -9188,7 +9342,10 @@ export function readMigratedLeases(r: WireReader, end: number): MigratedLeases {
 export const MigratedLeases: MessageType<MigratedLeases> = {
   typeName: 'understudy.v1.MigratedLeases',
   fields: [
-    describeField(1, 'leases', 'leases', 'leases', 'message', { repeated: true, messageType: () => LeaseGrantRequest }),
+    /* @__PURE__ */ describeField(1, 'leases', 'leases', 'leases', 'message', {
+      repeated: true,
+      messageType: () => LeaseGrantRequest,
+    }),
   ],
   create(init?: Partial<MigratedLeases>): MigratedLeases {
     return { leases: init?.leases ?? [] };
@@ -9335,17 +9492,23 @@ export function readMigrationProof(r: WireReader, end: number): MigrationProof {
 export const MigrationProof: MessageType<MigrationProof> = {
   typeName: 'understudy.v1.MigrationProof',
   fields: [
-    describeField(1, 'revision', 'revision', 'revision', 'int64'),
-    describeField(2, 'hash', 'hash', 'hash', 'uint32'),
-    describeField(3, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
-    describeField(4, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
-    describeField(5, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
-    describeField(6, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
-    describeField(7, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
-    describeField(8, 'uses_pinned_users', 'usesPinnedUsers', 'usesPinnedUsers', 'bool', {
+    /* @__PURE__ */ describeField(1, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(2, 'hash', 'hash', 'hash', 'uint32'),
+    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
+      repeated: true,
+      messageType: () => Member,
+    }),
+    /* @__PURE__ */ describeField(4, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
+    /* @__PURE__ */ describeField(5, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
+    /* @__PURE__ */ describeField(7, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
+    /* @__PURE__ */ describeField(8, 'uses_pinned_users', 'usesPinnedUsers', 'usesPinnedUsers', 'bool', {
       oneof: '_uses_pinned_users',
     }),
-    describeField(9, 'reach', 'reach', 'reach', 'message', { oneof: '_reach', messageType: () => MigrationReach }),
+    /* @__PURE__ */ describeField(9, 'reach', 'reach', 'reach', 'message', {
+      oneof: '_reach',
+      messageType: () => MigrationReach,
+    }),
   ],
   create(init?: Partial<MigrationProof>): MigrationProof {
     return {
@@ -9446,10 +9609,10 @@ export function readMigratedUsers(r: WireReader, end: number): MigratedUsers {
 export const MigratedUsers: MessageType<MigratedUsers> = {
   typeName: 'understudy.v1.MigratedUsers',
   fields: [
-    describeField(1, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
-    describeField(2, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
-    describeField(3, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
-    describeField(4, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
+    /* @__PURE__ */ describeField(1, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
+    /* @__PURE__ */ describeField(2, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
+    /* @__PURE__ */ describeField(4, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
   ],
   create(init?: Partial<MigratedUsers>): MigratedUsers {
     return {
@@ -9524,8 +9687,8 @@ export function readMigrationReach(r: WireReader, end: number): MigrationReach {
 export const MigrationReach: MessageType<MigrationReach> = {
   typeName: 'understudy.v1.MigrationReach',
   fields: [
-    describeField(1, 'machine', 'machine', 'machine', 'string'),
-    describeField(2, 'urls', 'urls', 'urls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'machine', 'machine', 'machine', 'string'),
+    /* @__PURE__ */ describeField(2, 'urls', 'urls', 'urls', 'string', { repeated: true }),
   ],
   create(init?: Partial<MigrationReach>): MigrationReach {
     return { machine: init?.machine ?? '', urls: init?.urls ?? [] };
@@ -9584,7 +9747,7 @@ export function readMigrationKeysRequest(r: WireReader, end: number): MigrationK
 
 export const MigrationKeysRequest: MessageType<MigrationKeysRequest> = {
   typeName: 'understudy.v1.MigrationKeysRequest',
-  fields: [describeField(1, 'from', 'from', 'from', 'bytes')],
+  fields: [/* @__PURE__ */ describeField(1, 'from', 'from', 'from', 'bytes')],
   create(init?: Partial<MigrationKeysRequest>): MigrationKeysRequest {
     return { from: init?.from ?? EMPTY_BYTES };
   },
@@ -9810,21 +9973,21 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
 export const BackupStatus: MessageType<BackupStatus> = {
   typeName: 'understudy.v1.BackupStatus',
   fields: [
-    describeField(1, 'enabled', 'enabled', 'enabled', 'bool'),
-    describeField(2, 'url', 'url', 'url', 'string'),
-    describeField(3, 'member_id', 'memberId', 'memberId', 'uint64'),
-    describeField(4, 'member_name', 'memberName', 'memberName', 'string'),
-    describeField(5, 'timeline', 'timeline', 'timeline', 'uint64'),
-    describeField(6, 'revision', 'revision', 'revision', 'int64'),
-    describeField(7, 'last_good_ms', 'lastGoodMs', 'lastGoodMs', 'int64'),
-    describeField(8, 'age_ms', 'ageMs', 'ageMs', 'int64'),
-    describeField(9, 'last_full_ms', 'lastFullMs', 'lastFullMs', 'int64'),
-    describeField(10, 'interval_ms', 'intervalMs', 'intervalMs', 'int64'),
-    describeField(11, 'full_running', 'fullRunning', 'fullRunning', 'bool'),
-    describeField(12, 'error', 'error', 'error', 'string'),
-    describeField(13, 'index', 'index', 'index', 'uint64'),
-    describeField(14, 'problem', 'problem', 'problem', 'string', { oneof: '_problem' }),
-    describeField(15, 'waiting', 'waiting', 'waiting', 'string', { oneof: '_waiting' }),
+    /* @__PURE__ */ describeField(1, 'enabled', 'enabled', 'enabled', 'bool'),
+    /* @__PURE__ */ describeField(2, 'url', 'url', 'url', 'string'),
+    /* @__PURE__ */ describeField(3, 'member_id', 'memberId', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'member_name', 'memberName', 'memberName', 'string'),
+    /* @__PURE__ */ describeField(5, 'timeline', 'timeline', 'timeline', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(7, 'last_good_ms', 'lastGoodMs', 'lastGoodMs', 'int64'),
+    /* @__PURE__ */ describeField(8, 'age_ms', 'ageMs', 'ageMs', 'int64'),
+    /* @__PURE__ */ describeField(9, 'last_full_ms', 'lastFullMs', 'lastFullMs', 'int64'),
+    /* @__PURE__ */ describeField(10, 'interval_ms', 'intervalMs', 'intervalMs', 'int64'),
+    /* @__PURE__ */ describeField(11, 'full_running', 'fullRunning', 'fullRunning', 'bool'),
+    /* @__PURE__ */ describeField(12, 'error', 'error', 'error', 'string'),
+    /* @__PURE__ */ describeField(13, 'index', 'index', 'index', 'uint64'),
+    /* @__PURE__ */ describeField(14, 'problem', 'problem', 'problem', 'string', { oneof: '_problem' }),
+    /* @__PURE__ */ describeField(15, 'waiting', 'waiting', 'waiting', 'string', { oneof: '_waiting' }),
   ],
   create(init?: Partial<BackupStatus>): BackupStatus {
     return {
@@ -9951,8 +10114,8 @@ export function readBackupStatusResponse(r: WireReader, end: number): BackupStat
 export const BackupStatusResponse: MessageType<BackupStatusResponse> = {
   typeName: 'understudy.v1.BackupStatusResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
   ],
   create(init?: Partial<BackupStatusResponse>): BackupStatusResponse {
     return { header: init?.header, status: init?.status };
@@ -10011,7 +10174,7 @@ export function readBackupNowRequest(r: WireReader, end: number): BackupNowReque
 
 export const BackupNowRequest: MessageType<BackupNowRequest> = {
   typeName: 'understudy.v1.BackupNowRequest',
-  fields: [describeField(1, 'changes_only', 'changesOnly', 'changesOnly', 'bool')],
+  fields: [/* @__PURE__ */ describeField(1, 'changes_only', 'changesOnly', 'changesOnly', 'bool')],
   create(init?: Partial<BackupNowRequest>): BackupNowRequest {
     return { changesOnly: init?.changesOnly ?? false };
   },
@@ -10104,10 +10267,10 @@ export function readBackupNowResponse(r: WireReader, end: number): BackupNowResp
 export const BackupNowResponse: MessageType<BackupNowResponse> = {
   typeName: 'understudy.v1.BackupNowResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
-    describeField(3, 'revision', 'revision', 'revision', 'int64'),
-    describeField(4, 'bytes', 'bytes', 'bytes', 'int64'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(3, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'bytes', 'bytes', 'bytes', 'int64'),
   ],
   create(init?: Partial<BackupNowResponse>): BackupNowResponse {
     return { header: init?.header, status: init?.status, revision: init?.revision ?? 0, bytes: init?.bytes ?? 0 };
@@ -10218,8 +10381,8 @@ export function readBackupResetResponse(r: WireReader, end: number): BackupReset
 export const BackupResetResponse: MessageType<BackupResetResponse> = {
   typeName: 'understudy.v1.BackupResetResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'url', 'url', 'url', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'url', 'url', 'url', 'string'),
   ],
   create(init?: Partial<BackupResetResponse>): BackupResetResponse {
     return { header: init?.header, url: init?.url ?? '' };
@@ -10366,15 +10529,15 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
 export const BackupReportRequest: MessageType<BackupReportRequest> = {
   typeName: 'understudy.v1.BackupReportRequest',
   fields: [
-    describeField(1, 'member_id', 'memberId', 'memberId', 'uint64'),
-    describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
-    describeField(3, 'making', 'making', 'making', 'bool'),
-    describeField(4, 'failures', 'failures', 'failures', 'uint32'),
-    describeField(5, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
-    describeField(6, 'has_changes', 'hasChanges', 'hasChanges', 'bool'),
-    describeField(7, 'corrupt', 'corrupt', 'corrupt', 'bool', { oneof: '_corrupt' }),
-    describeField(8, 'full_error', 'fullError', 'fullError', 'string', { oneof: '_full_error' }),
-    describeField(9, 'endpoint', 'endpoint', 'endpoint', 'string', { oneof: '_endpoint' }),
+    /* @__PURE__ */ describeField(1, 'member_id', 'memberId', 'memberId', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'making', 'making', 'making', 'bool'),
+    /* @__PURE__ */ describeField(4, 'failures', 'failures', 'failures', 'uint32'),
+    /* @__PURE__ */ describeField(5, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(6, 'has_changes', 'hasChanges', 'hasChanges', 'bool'),
+    /* @__PURE__ */ describeField(7, 'corrupt', 'corrupt', 'corrupt', 'bool', { oneof: '_corrupt' }),
+    /* @__PURE__ */ describeField(8, 'full_error', 'fullError', 'fullError', 'string', { oneof: '_full_error' }),
+    /* @__PURE__ */ describeField(9, 'endpoint', 'endpoint', 'endpoint', 'string', { oneof: '_endpoint' }),
   ],
   create(init?: Partial<BackupReportRequest>): BackupReportRequest {
     return {
@@ -10467,9 +10630,11 @@ export function readBackupReportResponse(r: WireReader, end: number): BackupRepo
 export const BackupReportResponse: MessageType<BackupReportResponse> = {
   typeName: 'understudy.v1.BackupReportResponse',
   fields: [
-    describeField(1, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
-    describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64', { oneof: '_applied_index' }),
-    describeField(3, 'wants_full', 'wantsFull', 'wantsFull', 'bool', { oneof: '_wants_full' }),
+    /* @__PURE__ */ describeField(1, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64', {
+      oneof: '_applied_index',
+    }),
+    /* @__PURE__ */ describeField(3, 'wants_full', 'wantsFull', 'wantsFull', 'bool', { oneof: '_wants_full' }),
   ],
   create(init?: Partial<BackupReportResponse>): BackupReportResponse {
     return { status: init?.status, appliedIndex: init?.appliedIndex, wantsFull: init?.wantsFull };
@@ -10562,10 +10727,12 @@ export function readIntegrityReport(r: WireReader, end: number): IntegrityReport
 export const IntegrityReport: MessageType<IntegrityReport> = {
   typeName: 'understudy.v1.IntegrityReport',
   fields: [
-    describeField(1, 'corrupt', 'corrupt', 'corrupt', 'bool'),
-    describeField(2, 'verified_ms', 'verifiedMs', 'verifiedMs', 'uint64'),
-    describeField(3, 'pass_percent', 'passPercent', 'passPercent', 'uint32', { oneof: '_pass_percent' }),
-    describeField(4, 'set_aside', 'setAside', 'setAside', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'corrupt', 'corrupt', 'corrupt', 'bool'),
+    /* @__PURE__ */ describeField(2, 'verified_ms', 'verifiedMs', 'verifiedMs', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'pass_percent', 'passPercent', 'passPercent', 'uint32', {
+      oneof: '_pass_percent',
+    }),
+    /* @__PURE__ */ describeField(4, 'set_aside', 'setAside', 'setAside', 'string', { repeated: true }),
   ],
   create(init?: Partial<IntegrityReport>): IntegrityReport {
     return {
@@ -10701,10 +10868,10 @@ export function readScrubResponse(r: WireReader, end: number): ScrubResponse {
 export const ScrubResponse: MessageType<ScrubResponse> = {
   typeName: 'understudy.v1.ScrubResponse',
   fields: [
-    describeField(1, 'verified_bytes', 'verifiedBytes', 'verifiedBytes', 'uint64'),
-    describeField(2, 'failed_checks', 'failedChecks', 'failedChecks', 'uint64'),
-    describeField(3, 'repaired_records', 'repairedRecords', 'repairedRecords', 'uint64'),
-    describeField(4, 'corruption', 'corruption', 'corruption', 'string'),
+    /* @__PURE__ */ describeField(1, 'verified_bytes', 'verifiedBytes', 'verifiedBytes', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'failed_checks', 'failedChecks', 'failedChecks', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'repaired_records', 'repairedRecords', 'repairedRecords', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'corruption', 'corruption', 'corruption', 'string'),
   ],
   create(init?: Partial<ScrubResponse>): ScrubResponse {
     return {
@@ -10791,9 +10958,9 @@ export function readStateReadRequest(r: WireReader, end: number): StateReadReque
 export const StateReadRequest: MessageType<StateReadRequest> = {
   typeName: 'understudy.v1.StateReadRequest',
   fields: [
-    describeField(1, 'set_aside', 'setAside', 'setAside', 'string'),
-    describeField(2, 'keys', 'keys', 'keys', 'bytes', { repeated: true }),
-    describeField(3, 'scan_from', 'scanFrom', 'scanFrom', 'bytes', { oneof: '_scan_from' }),
+    /* @__PURE__ */ describeField(1, 'set_aside', 'setAside', 'setAside', 'string'),
+    /* @__PURE__ */ describeField(2, 'keys', 'keys', 'keys', 'bytes', { repeated: true }),
+    /* @__PURE__ */ describeField(3, 'scan_from', 'scanFrom', 'scanFrom', 'bytes', { oneof: '_scan_from' }),
   ],
   create(init?: Partial<StateReadRequest>): StateReadRequest {
     return { setAside: init?.setAside ?? '', keys: init?.keys ?? [], scanFrom: init?.scanFrom };
@@ -10851,7 +11018,7 @@ export function readStatePartRequest(r: WireReader, end: number): StatePartReque
 
 export const StatePartRequest: MessageType<StatePartRequest> = {
   typeName: 'understudy.v1.StatePartRequest',
-  fields: [describeField(1, 'transfer', 'transfer', 'transfer', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'transfer', 'transfer', 'transfer', 'uint64')],
   create(init?: Partial<StatePartRequest>): StatePartRequest {
     return { transfer: init?.transfer ?? 0 };
   },
@@ -10920,8 +11087,8 @@ export function readStateRecordsPart(r: WireReader, end: number): StateRecordsPa
 export const StateRecordsPart: MessageType<StateRecordsPart> = {
   typeName: 'understudy.v1.StateRecordsPart',
   fields: [
-    describeField(1, 'data', 'data', 'data', 'bytes'),
-    describeField(2, 'transfer', 'transfer', 'transfer', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'data', 'data', 'data', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'transfer', 'transfer', 'transfer', 'uint64'),
   ],
   create(init?: Partial<StateRecordsPart>): StateRecordsPart {
     return { data: init?.data ?? EMPTY_BYTES, transfer: init?.transfer ?? 0 };
@@ -10981,7 +11148,10 @@ export function readStateRecords(r: WireReader, end: number): StateRecords {
 export const StateRecords: MessageType<StateRecords> = {
   typeName: 'understudy.v1.StateRecords',
   fields: [
-    describeField(1, 'records', 'records', 'records', 'message', { repeated: true, messageType: () => StateRecord }),
+    /* @__PURE__ */ describeField(1, 'records', 'records', 'records', 'message', {
+      repeated: true,
+      messageType: () => StateRecord,
+    }),
   ],
   create(init?: Partial<StateRecords>): StateRecords {
     return { records: init?.records ?? [] };
@@ -11049,7 +11219,10 @@ export function readStateRecord(r: WireReader, end: number): StateRecord {
 
 export const StateRecord: MessageType<StateRecord> = {
   typeName: 'understudy.v1.StateRecord',
-  fields: [describeField(1, 'key', 'key', 'key', 'bytes'), describeField(2, 'value', 'value', 'value', 'bytes')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'bytes'),
+  ],
   create(init?: Partial<StateRecord>): StateRecord {
     return { key: init?.key ?? EMPTY_BYTES, value: init?.value ?? EMPTY_BYTES };
   },
@@ -11107,7 +11280,7 @@ export function readInspectRequest(r: WireReader, end: number): InspectRequest {
 
 export const InspectRequest: MessageType<InspectRequest> = {
   typeName: 'understudy.v1.InspectRequest',
-  fields: [describeField(1, 'dial', 'dial', 'dial', 'uint64', { repeated: true })],
+  fields: [/* @__PURE__ */ describeField(1, 'dial', 'dial', 'dial', 'uint64', { repeated: true })],
   create(init?: Partial<InspectRequest>): InspectRequest {
     return { dial: init?.dial ?? [] };
   },
@@ -11188,9 +11361,14 @@ export function readInspectResponse(r: WireReader, end: number): InspectResponse
 export const InspectResponse: MessageType<InspectResponse> = {
   typeName: 'understudy.v1.InspectResponse',
   fields: [
-    describeField(1, 'profile', 'profile', 'profile', 'message', { messageType: () => InspectedProfile }),
-    describeField(2, 'dials', 'dials', 'dials', 'message', { repeated: true, messageType: () => InspectedDial }),
-    describeField(3, 'unconnected', 'unconnected', 'unconnected', 'uint64', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'profile', 'profile', 'profile', 'message', {
+      messageType: () => InspectedProfile,
+    }),
+    /* @__PURE__ */ describeField(2, 'dials', 'dials', 'dials', 'message', {
+      repeated: true,
+      messageType: () => InspectedDial,
+    }),
+    /* @__PURE__ */ describeField(3, 'unconnected', 'unconnected', 'unconnected', 'uint64', { repeated: true }),
   ],
   create(init?: Partial<InspectResponse>): InspectResponse {
     return { profile: init?.profile, dials: init?.dials ?? [], unconnected: init?.unconnected ?? [] };
@@ -11259,7 +11437,10 @@ export function readInspectedDial(r: WireReader, end: number): InspectedDial {
 
 export const InspectedDial: MessageType<InspectedDial> = {
   typeName: 'understudy.v1.InspectedDial',
-  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64'), describeField(2, 'failure', 'failure', 'failure', 'string')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'failure', 'failure', 'failure', 'string'),
+  ],
   create(init?: Partial<InspectedDial>): InspectedDial {
     return { id: init?.id ?? 0, failure: init?.failure ?? '' };
   },
@@ -11463,26 +11644,26 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
 export const InspectedProfile: MessageType<InspectedProfile> = {
   typeName: 'understudy.v1.InspectedProfile',
   fields: [
-    describeField(1, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64', { oneof: '_disk_bytes' }),
-    describeField(2, 'heap_bytes', 'heapBytes', 'heapBytes', 'uint64', { oneof: '_heap_bytes' }),
-    describeField(3, 'total_bytes', 'totalBytes', 'totalBytes', 'uint64', { oneof: '_total_bytes' }),
-    describeField(4, 'can_write', 'canWrite', 'canWrite', 'bool'),
-    describeField(5, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
-    describeField(6, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'uint64'),
-    describeField(7, 'max_txn_ops', 'maxTxnOps', 'maxTxnOps', 'uint64'),
-    describeField(8, 'heartbeat_interval_ms', 'heartbeatIntervalMs', 'heartbeatIntervalMs', 'uint64'),
-    describeField(9, 'election_timeout_ms', 'electionTimeoutMs', 'electionTimeoutMs', 'uint64'),
-    describeField(10, 'token_scheme', 'tokenScheme', 'tokenScheme', 'string'),
-    describeField(
+    /* @__PURE__ */ describeField(1, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64', { oneof: '_disk_bytes' }),
+    /* @__PURE__ */ describeField(2, 'heap_bytes', 'heapBytes', 'heapBytes', 'uint64', { oneof: '_heap_bytes' }),
+    /* @__PURE__ */ describeField(3, 'total_bytes', 'totalBytes', 'totalBytes', 'uint64', { oneof: '_total_bytes' }),
+    /* @__PURE__ */ describeField(4, 'can_write', 'canWrite', 'canWrite', 'bool'),
+    /* @__PURE__ */ describeField(5, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'max_txn_ops', 'maxTxnOps', 'maxTxnOps', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'heartbeat_interval_ms', 'heartbeatIntervalMs', 'heartbeatIntervalMs', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'election_timeout_ms', 'electionTimeoutMs', 'electionTimeoutMs', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'token_scheme', 'tokenScheme', 'tokenScheme', 'string'),
+    /* @__PURE__ */ describeField(
       11,
       'requires_client_certificates',
       'requiresClientCertificates',
       'requiresClientCertificates',
       'bool',
     ),
-    describeField(12, 'issues_tokens', 'issuesTokens', 'issuesTokens', 'bool'),
-    describeField(13, 'certificate_fault', 'certificateFault', 'certificateFault', 'string'),
-    describeField(14, 'compacts', 'compacts', 'compacts', 'bool', { oneof: '_compacts' }),
+    /* @__PURE__ */ describeField(12, 'issues_tokens', 'issuesTokens', 'issuesTokens', 'bool'),
+    /* @__PURE__ */ describeField(13, 'certificate_fault', 'certificateFault', 'certificateFault', 'string'),
+    /* @__PURE__ */ describeField(14, 'compacts', 'compacts', 'compacts', 'bool', { oneof: '_compacts' }),
   ],
   create(init?: Partial<InspectedProfile>): InspectedProfile {
     return {

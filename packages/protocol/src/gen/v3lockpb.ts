@@ -1,5 +1,6 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package v3lockpb.
 import { describeField, type MessageType } from '../message-type.js';
+
 import { EMPTY_BYTES, WireReader } from '../wire/wire-reader.js';
 import { sizeOfBigint, sizeOfLength } from '../wire/wire-size.js';
 import { beginMessage, type WireWriter } from '../wire/wire-writer.js';
@@ -53,7 +54,10 @@ export function readLockRequest(r: WireReader, end: number): LockRequest {
 
 export const LockRequest: MessageType<LockRequest> = {
   typeName: 'v3lockpb.LockRequest',
-  fields: [describeField(1, 'name', 'name', 'name', 'bytes'), describeField(2, 'lease', 'lease', 'lease', 'exact64')],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'lease', 'lease', 'lease', 'exact64'),
+  ],
   create(init?: Partial<LockRequest>): LockRequest {
     return { name: init?.name ?? EMPTY_BYTES, lease: init?.lease ?? 0n };
   },
@@ -123,8 +127,8 @@ export function readLockResponse(r: WireReader, end: number): LockResponse {
 export const LockResponse: MessageType<LockResponse> = {
   typeName: 'v3lockpb.LockResponse',
   fields: [
-    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    describeField(2, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'key', 'key', 'key', 'bytes'),
   ],
   create(init?: Partial<LockResponse>): LockResponse {
     return { header: init?.header, key: init?.key ?? EMPTY_BYTES };
@@ -183,7 +187,7 @@ export function readUnlockRequest(r: WireReader, end: number): UnlockRequest {
 
 export const UnlockRequest: MessageType<UnlockRequest> = {
   typeName: 'v3lockpb.UnlockRequest',
-  fields: [describeField(1, 'key', 'key', 'key', 'bytes')],
+  fields: [/* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes')],
   create(init?: Partial<UnlockRequest>): UnlockRequest {
     return { key: init?.key ?? EMPTY_BYTES };
   },
@@ -241,7 +245,9 @@ export function readUnlockResponse(r: WireReader, end: number): UnlockResponse {
 
 export const UnlockResponse: MessageType<UnlockResponse> = {
   typeName: 'v3lockpb.UnlockResponse',
-  fields: [describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader })],
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+  ],
   create(init?: Partial<UnlockResponse>): UnlockResponse {
     return { header: init?.header };
   },

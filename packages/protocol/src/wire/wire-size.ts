@@ -27,6 +27,7 @@ export function sizeOfInt64(value: number): number {
 }
 
 export function sizeOfUint64(value: number): number {
+  if (typeof value === 'bigint') return sizeOfBigint(value);
   if (value >= 0 && value < 0x80) return 1;
   const whole = clampUint64(value);
   return sizeOfHalves(lowHalf(whole), highHalf(whole));

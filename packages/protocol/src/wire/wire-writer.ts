@@ -113,8 +113,8 @@ export class WireWriter {
   }
 
   uint64(value: number): void {
-    const whole = clampUint64(value);
-    this.varint64(lowHalf(whole), highHalf(whole));
+    // An id of etcd may be a bigint: see `ids.ts`.
+    this.wide64(typeof value === 'bigint' ? value : clampUint64(value));
   }
 
   bigint64(value: bigint): void {
