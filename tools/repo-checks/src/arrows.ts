@@ -161,6 +161,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'admin',
       'mirror',
       'client',
+      'grpc',
       'node',
       'browser',
     ],

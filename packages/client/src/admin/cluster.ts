@@ -19,7 +19,7 @@ export interface NewMember {
 
 const { methods } = ClusterService;
 
-/** Lists and changes the members of the cluster. Member ids are safe integers, printed as hexadecimal. */
+/** Lists and changes the members of the cluster. Ids are printed as hexadecimal; those of etcd may be bigints. */
 export class Cluster {
   private readonly dispatcher: Dispatcher;
 

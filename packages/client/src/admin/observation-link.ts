@@ -8,7 +8,7 @@ import type { EndpointPoolDeps } from '../connections/endpoint-pool.js';
 import { ClientError, serverError } from '../contracts/client-error.js';
 import { otherCluster } from '../contracts/cluster-change.js';
 
-export type LinkDeps = Pick<EndpointPoolDeps, 'tls' | 'auth' | 'token' | 'pinnedId' | 'openSocket'>;
+export type LinkDeps = Pick<EndpointPoolDeps, 'tls' | 'auth' | 'token' | 'pinnedId' | 'platform'>;
 
 export interface LinkEvents {
   observed(link: ObservationLink, observation: Observation & { readonly state: ClusterState }): void;
@@ -35,7 +35,7 @@ export class ObservationLink {
       {
         endpoint,
         tls: deps.tls,
-        openSocket: deps.openSocket,
+        platform: deps.platform,
         events: {
           opened: () => void this.begin(deps),
           room: () => {},
@@ -94,15 +94,15 @@ export class ObservationLink {
   private end(cause: Error, redirect?: string): void {
     if (this.over) return;
     this.close();
-    this.events.ended(this, errorOf(cause, this.endpoint.name), redirect);
+    this.events.ended(this, errorOf(cause, this.connection), redirect);
   }
 }
 
-function errorOf(cause: Error, endpoint: string): ClientError {
+function errorOf(cause: Error, { endpoint: { name: endpoint }, etcd }: Connection): ClientError {
   if (cause instanceof ClientError) return cause;
   const details = { outcome: 'not-applied', endpoint, cause } as const;
   if (!(cause instanceof RpcError))
     return new ClientError('UNAVAILABLE', cause.message, { ...details, retryable: true });
-  if (cause.code !== StatusCode.UNIMPLEMENTED) return serverError(cause, endpoint, 'not-applied');
+  if (cause.code !== StatusCode.UNIMPLEMENTED || etcd !== undefined) return serverError(cause, endpoint, 'not-applied');
   return new ClientError('UNIMPLEMENTED', `${endpoint} runs an earlier release, which cannot be observed`, details);
 }

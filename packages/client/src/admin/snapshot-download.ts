@@ -1,7 +1,6 @@
 // Downloads a member's snapshot and checks the hash at its end. A slow reader slows the server down. The snapshot comes
 // from one member in one stream; if the stream breaks, the caller must begin again.
 import {
-  type ClientStream,
   MaintenanceService,
   type RpcError,
   type SnapshotRequest,
@@ -11,6 +10,7 @@ import {
 import type { Dispatcher } from '../calls/dispatcher.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
 import type { PieceHash, Platform } from '../connections/platform.js';
+import type { Stream } from '../connections/transport.js';
 import { known, type Names } from '../contracts/arguments.js';
 import { ClientError, serverError } from '../contracts/client-error.js';
 import { onAbort } from '../runtime/abort-signals.js';
@@ -115,7 +115,7 @@ class Pieces implements StreamSink {
   private ended = false;
   private error: Error | undefined = undefined;
   private readonly state: EndpointState;
-  private readonly stream: ClientStream<SnapshotRequest> | undefined;
+  private readonly stream: Stream<SnapshotRequest> | undefined;
 
   constructor(state: EndpointState) {
     this.state = state;

@@ -6,16 +6,17 @@ type Check = readonly [expected: string, fits: (value: unknown) => boolean];
 
 const isWhole = (value: unknown): boolean => Number.isInteger(value) || Math.abs(value as number) === Infinity;
 const WHOLE: Check = ['a whole number', (value) => typeof value === 'number' && isWhole(value)];
+const WIDE: Check = ['a whole number', (value) => typeof value === 'bigint' || isWhole(value)];
 
 const CHECKS: Readonly<Record<FieldDescriptor['type'], Check>> = {
   bytes: ['bytes', (value) => ArrayBuffer.isView(value)],
   string: ['a text', (value) => typeof value === 'string'],
   bool: ['true or false', (value) => typeof value === 'boolean'],
   exact64: ['a bigint', (value) => typeof value === 'bigint'],
-  wide64: ['a whole number', (value) => typeof value === 'bigint' || isWhole(value)],
+  wide64: WIDE,
   message: ['an object', (value) => typeof value === 'object' && value !== null],
   int64: WHOLE,
-  uint64: WHOLE,
+  uint64: WIDE,
   uint32: WHOLE,
   enum: WHOLE,
 };

@@ -26,9 +26,9 @@ import { checkNumber, MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../cont
 import {
   type CallKind,
   classifyServerError,
-  classifyWithToken,
   type Failure,
   type FailureHint,
+  isAboutToken,
   outcomeFor,
   RETRY_MODES,
   shouldRetry,
@@ -270,7 +270,6 @@ export class Dispatcher implements CallOwner {
 
   answered(call: Call, payload: Uint8Array): void {
     const { state } = call;
-    call.connection?.ended();
     if (call.settled) return;
     let result: unknown;
     try {
@@ -287,7 +286,6 @@ export class Dispatcher implements CallOwner {
 
   failed(call: Call, error: RpcError): void {
     const { state, connection, spec } = call;
-    connection?.ended();
     if (call.settled) return;
     const failure = this.judge(call, error);
     // Whatever a reader's error is, a voter has the last word: the reader may be behind, or corrupt.
@@ -327,8 +325,8 @@ export class Dispatcher implements CallOwner {
 
   // Each connection has its own token, which is renewed once for a call. If the new one is refused too, the call fails.
   private judge(call: Call, error: RpcError): Failure {
-    const failure = classifyWithToken(error, this.pool.hasCredentials && call.renewedAt?.has(call.state) !== true);
-    if (failure.hint === 'bad-token') call.renewedAt = new Set(call.renewedAt).add(call.state);
+    const failure = this.pool.classify(error, call.renewedAt?.has(call.state) ? Number.POSITIVE_INFINITY : 0);
+    if (isAboutToken(failure.hint)) call.renewedAt = new Set(call.renewedAt).add(call.state);
     return failure;
   }
 

@@ -1,5 +1,6 @@
 // The client of one cluster. The dispatcher carries its calls, over connections that the endpoint pool keeps.
 import { type CompactionResponse, KVService, type MethodDescriptor } from '@understudy/protocol';
+import { parseHexId } from '@understudy/protocol/internal';
 import { Auth } from '../admin/auth.js';
 import { Cluster } from '../admin/cluster.js';
 import { Ladder } from '../admin/ladder.js';
@@ -199,6 +200,9 @@ function assemble(
   }
   const auth = credentials === undefined ? fixed : callable('credentials', credentials);
   if (token !== undefined && auth !== undefined) throw invalidArgument('auth and token exclude each other');
+  if (options.transport === 'grpc' && platform.openGrpc === undefined) {
+    throw invalidArgument('transport: a browser cannot use gRPC');
+  }
   const pinnedId = clusterId === undefined ? undefined : parseClusterId(clusterId);
   const connections = new ConnectionWatch();
   const pool: EndpointPool = new EndpointPool(
@@ -210,7 +214,7 @@ function assemble(
       pinnedId,
       random,
       connections,
-      openSocket: platform.openSocket,
+      platform,
       onChange: () => dispatcher.drainSoon(),
       onRefused: (error) => dispatcher.refuseWaiting(error),
       onClusterChange: (change) => dispatcher.clusterChanged(change),
@@ -222,10 +226,7 @@ function assemble(
   const keepers = new Set<LeaseKeeper>();
   const lease = new Leases({ pool, dispatcher, random, options }, keepers);
   const lockLeases = new LockLeases(lease, () => pool.identity.signal);
-  const observers = new Observers(
-    { pool, tls, auth, token, pinnedId, random, openSocket: platform.openSocket },
-    options,
-  );
+  const observers = new Observers({ pool, tls, auth, token, pinnedId, random, platform }, options);
   return {
     platform,
     pool,
@@ -242,9 +243,10 @@ function assemble(
 }
 
 function parseClusterId(given: number | string): number {
-  const id = typeof given === 'string' && /^[\da-f]{1,16}$/i.test(given) ? Number.parseInt(given, 16) : given;
-  if (typeof id === 'number' && Number.isSafeInteger(id) && id > 0) return id;
-  throw wrong('clusterId', given, 'the id of an Understudy cluster, as a number or in hexadecimal digits');
+  const isExact = typeof given === 'string' || typeof given === 'bigint' || Number.isSafeInteger(given);
+  const id = isExact ? parseHexId(given.toString(16)) : undefined;
+  if (id !== undefined && id > 0) return id;
+  throw wrong('clusterId', given, 'the id of a cluster, as a number or in hexadecimal digits');
 }
 
 function parseEndpoints(texts: readonly string[], { hasUnixSockets = false }: Platform): Endpoint[] {

@@ -1,6 +1,6 @@
 // Which cluster the client talks to. Revisions, leases and locks have a meaning only in one history, so everything that
 // depends on them listens to `signal`. A connection never changes its cluster, so each is checked once.
-import { ClusterService, MaintenanceService, type ResponseHeader, type StatusResponse } from '@understudy/protocol';
+import { ClusterService, type ResponseHeader, type StatusResponse } from '@understudy/protocol';
 import type { ClientError } from '../contracts/client-error.js';
 import { otherCluster, rolledBack } from '../contracts/cluster-change.js';
 import { sleepInBackground } from '../runtime/timers.js';
@@ -108,9 +108,13 @@ export class ClusterIdentity {
     ended.abort(change);
   }
 
-  // The member list serves as a read barrier that needs no permission for a key.
-  private committedRevision(connection: Connection): Promise<number | undefined> {
-    return connection.ask(ClusterService.methods.memberList, { linearizable: true }, this.timeoutMs).then(
+  // The member list serves as a read barrier that needs no permission for a key. In etcd 3.4 it is not a barrier.
+  private async committedRevision(connection: Connection): Promise<number | undefined> {
+    if (connection.etcd !== undefined) {
+      const failure = await connection.etcd.confirmLeader(AbortSignal.timeout(this.timeoutMs));
+      return failure === undefined ? (await this.status(connection))?.header?.revision : undefined;
+    }
+    return await connection.ask(ClusterService.methods.memberList, { linearizable: true }, this.timeoutMs).then(
       async () => (await this.status(connection))?.header?.revision,
       () => undefined,
     );
@@ -118,6 +122,6 @@ export class ClusterIdentity {
 
   private async status(connection: Connection | undefined): Promise<StatusResponse | undefined> {
     if (connection?.isOpen !== true) return undefined;
-    return await connection.ask(MaintenanceService.methods.status, {}, this.timeoutMs).catch(() => undefined);
+    return await connection.status().catch(() => undefined);
   }
 }

@@ -4,14 +4,14 @@ import {
   AuthService,
   etcdErrorName,
   LadderService,
-  MaintenanceService,
   type ResponseHeader,
   RpcError,
+  type RpcStatus,
 } from '@understudy/protocol';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ClientError } from '../contracts/client-error.js';
 import { MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../contracts/client-options.js';
-import { classifyWithToken, type FailureHint } from '../contracts/retry-policy.js';
+import { classifyWithToken, type Failure, type FailureHint, isAboutToken } from '../contracts/retry-policy.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
 import { emitEvent } from '../runtime/emit-event.js';
 import { pickEndpoint, takesTraffic } from './balancer.js';
@@ -35,7 +35,7 @@ export interface EndpointPoolDeps {
   readonly pinnedId: number | undefined;
   readonly random: () => number;
   readonly connections: ConnectionWatch;
-  readonly openSocket: Platform['openSocket'];
+  readonly platform: Platform;
   /** Called when a connection opens, closes, has room again, or may be dialled. */
   readonly onChange: () => void;
   /** A server refused the credentials: every endpoint will. */
@@ -91,23 +91,20 @@ export class EndpointPool {
         states: () => this.states,
         random: deps.random,
         onListed: (listed) => this.setReaders(listed),
-        onRefused: (voter, error) => this.applyHint(classifyWithToken(error, this.hasCredentials).hint, voter),
+        onRefused: (voter, error) => this.applyHint(this.classify(error, 0).hint, voter),
       },
       options,
     );
-    this.search = new MemberSearch(
-      {
-        states: () => this.configured,
-        connect: (state, settled) => this.connect(state, settled, settled),
-        replace: (state, connection) => this.replace(state, connection),
-        onServing: (state, status) => {
-          // It was promoted, or the refusal came from the member that it has replaced.
-          if (state.role === 'learner') this.tracker.learn(state, status);
-          deps.onChange();
-        },
+    this.search = new MemberSearch({
+      states: () => this.configured,
+      connect: (state, settled) => this.connect(state, settled, settled),
+      replace: (state, connection) => this.replace(state, connection),
+      onServing: (state, status) => {
+        // It was promoted, or the refusal came from the member that it has replaced.
+        if (state.role === 'learner') this.tracker.learn(state, status);
+        deps.onChange();
       },
-      options.dialTimeoutMs,
-    );
+    });
     // Clients that start at the same time begin with different endpoints.
     this.turn = Math.floor(deps.random() * this.states.length);
   }
@@ -252,14 +249,14 @@ export class EndpointPool {
     connection.closeAfterCalls(reason, this.options.timeoutMs);
   }
 
-  /** Whether there are credentials to get a token with. */
-  get hasCredentials(): boolean {
-    return this.deps.auth !== undefined;
-  }
-
-  /** Whether a stream may get another token after so many were refused in a row. Each connection has its own. */
-  canRenewToken(refusals: number): boolean {
-    return this.hasCredentials && refusals < this.states.length + EXTRA_TOKEN_RENEWALS;
+  /** Classifies a server's error, for a caller that has had `refusals` tokens refused in a row. Each connection has its own. */
+  classify(status: RpcStatus, refusals: number): Failure {
+    const { auth } = this.deps;
+    const { length } = this.states;
+    if (typeof auth === 'function' && refusals < length && etcdErrorName(status.text) === 'permissionDenied') {
+      return { outcome: status.outcome, transient: true, hint: 'wrong-user' };
+    }
+    return classifyWithToken(status, auth !== undefined && refusals < length + EXTRA_TOKEN_RENEWALS);
   }
 
   /** Reads the header of an answer. */
@@ -273,7 +270,7 @@ export class EndpointPool {
   applyHint(hint: FailureHint, state: EndpointState): void {
     if (hint === 'leader-lost' || hint === 'not-a-voter') this.search.start();
     if (hint === 'leader-lost') this.tracker.forget();
-    else if (hint === 'bad-token') this.renewToken(state);
+    else if (isAboutToken(hint)) void this.renewToken(state, hint);
     else if (hint === 'not-a-voter' && state.role !== 'foreign') {
       this.tracker.notAVoter(state);
       void this.findVoters(state);
@@ -302,13 +299,25 @@ export class EndpointPool {
     this.states.push(new EndpointState(endpoint, this.states.length));
   }
 
-  // A member refused the token: requests a new one.
-  private renewToken(state: EndpointState): void {
-    if (this.deps.auth === undefined || state.connection === undefined || !state.open) return;
-    state.open = false;
-    state.dialling = true;
+  // A login is slow, so a denied permission leads to one only if the credentials name another user by now.
+  private async renewToken(state: EndpointState, hint: FailureHint): Promise<void> {
+    const { auth } = this.deps;
+    const { connection } = state;
+    if (auth === undefined || connection === undefined || !state.open) return;
+    this.setOpen(state, false);
+    if (hint === 'wrong-user') {
+      const { user } = await currentCredentials(auth, this.options.timeoutMs).catch(() => state);
+      if (state.connection !== connection) return;
+      if (user === state.user) return this.setOpen(state, true);
+    }
+    await this.admit(state, connection);
+  }
+
+  private setOpen(state: EndpointState, isOpen: boolean): void {
+    state.open = isOpen;
+    state.dialling = !isOpen;
     this.tracker.appoint();
-    void this.admit(state, state.connection);
+    this.deps.onChange();
   }
 
   close(): void {
@@ -332,7 +341,7 @@ export class EndpointPool {
   }
 
   private connect(state: EndpointState, opened: () => void, closed?: () => void): Connection {
-    const { tls, openSocket } = this.deps;
+    const { tls, platform } = this.deps;
     const events = {
       opened,
       room: () => this.deps.onChange(),
@@ -342,7 +351,7 @@ export class EndpointPool {
         closed?.();
       },
     };
-    const connection: Connection = new Connection({ endpoint: state.endpoint, tls, openSocket, events }, this.options);
+    const connection: Connection = new Connection({ endpoint: state.endpoint, tls, platform, events }, this.options);
     return connection;
   }
 
@@ -360,7 +369,7 @@ export class EndpointPool {
   // Prepares an open connection for use: it gets the token and the member's role. No call uses it before.
   private async admit(state: EndpointState, connection: Connection): Promise<void> {
     const { auth } = this.deps;
-    const { dialTimeoutMs, followLeader, excludeLearners } = this.options;
+    const { followLeader, excludeLearners } = this.options;
     try {
       if (state.discovered !== undefined) await this.verify(connection, state.discovered);
       const mismatch = this.checkCluster(state, connection);
@@ -368,7 +377,7 @@ export class EndpointPool {
       if (token !== undefined) connection.session.setToken(token);
       if (mismatch === undefined && state.index !== -1) await this.identity.checkRevision(connection);
       if (mismatch === undefined && (followLeader || excludeLearners)) {
-        const status = await connection.ask(MaintenanceService.methods.status, {}, dialTimeoutMs);
+        const status = await connection.status();
         if (state.connection === connection) this.tracker.learn(state, status);
       }
     } catch (error) {
@@ -383,6 +392,8 @@ export class EndpointPool {
     this.wasAdmitted = true;
     state.dialling = false;
     state.open = true;
+    // Behind a load balancer, the lost connection may have led to the leader.
+    if (state.failures > 0) connection.etcd?.doubtLeader();
     state.failures = 0;
     state.isUnreachable = false;
     if (state.role === 'foreign') void this.identity.changeWhenLost(state, connection);
@@ -425,7 +436,7 @@ export class EndpointPool {
 
   // Addresses are reused: a discovered one gets no credentials and no calls unless the listed reader answers there.
   private async verify(connection: Connection, { clusterId, memberId }: MemberIdentity): Promise<void> {
-    const { header } = await connection.ask(MaintenanceService.methods.status, {}, this.options.dialTimeoutMs);
+    const { header } = await connection.status();
     if (header?.clusterId !== clusterId || header.memberId !== memberId) {
       throw new Error('another machine answers at the address of this reader');
     }
@@ -439,6 +450,7 @@ export class EndpointPool {
   ): Promise<string | undefined> {
     const { user, password } = await currentCredentials(auth, this.options.timeoutMs);
     const request = { name: user, password };
+    state.user = user;
     try {
       return (await connection.ask(AuthService.methods.authenticate, request, LOGIN_MS)).token;
     } catch (error) {
@@ -472,6 +484,7 @@ export class EndpointPool {
     if (!this.closed) emitEvent(this.deps.connections, state.open ? 'lost' : 'failed', state.endpoint.name, error);
     const { backoffBaseMs: baseMs, backoffMaxMs: maxMs } = this.options;
     const { random } = this.deps;
+    if (state.open && !this.closed) for (const { connection } of this.states) connection?.etcd?.doubtLeader();
     state.isUnreachable = !state.open;
     state.connection = undefined;
     state.open = false;

@@ -18,6 +18,8 @@ export class EndpointState implements Candidate {
   role: EndpointRole = 'unknown';
   /** 0 if it is not known. */
   memberId = 0;
+  /** The user of the last login. */
+  user = '';
   /** The connection, open or being dialled. */
   connection: Connection | undefined = undefined;
   /** `connection` is open, has its token, and the role is known. */

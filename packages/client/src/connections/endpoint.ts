@@ -1,5 +1,5 @@
 // Parses endpoints. They are written as for etcd's tools (`127.0.0.1:2379`, `http://host:2379`, `unix://path`) and
-// dialled as WebSockets; `https` becomes `wss`. Pure: nothing is resolved or opened.
+// kept as WebSocket URLs; `https` becomes `wss`. Pure: nothing is resolved or opened.
 
 export interface Endpoint {
   /** The endpoint as the user wrote it; errors and `status(endpoint)` use this name. */

@@ -1,7 +1,7 @@
 // Tracks which member leads and which members vote. It asks members for their status when a connection opens, when an
 // answer has a newer term, and when an error reports that there is no leader. Calls do not wait for it: any voter
 // accepts them meanwhile.
-import { MaintenanceService, type ResponseHeader, type StatusResponse } from '@understudy/protocol';
+import type { ResponseHeader, StatusResponse } from '@understudy/protocol';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { inBackground } from '../runtime/timers.js';
 import { takesTraffic } from './balancer.js';
@@ -14,10 +14,7 @@ export interface LeaderTrackerDeps {
   readonly onChange: () => void;
 }
 
-export type LeaderTrackerOptions = Pick<
-  ResolvedClientOptions,
-  'followLeader' | 'excludeLearners' | 'roleRecheckMs' | 'dialTimeoutMs'
->;
+export type LeaderTrackerOptions = Pick<ResolvedClientOptions, 'followLeader' | 'excludeLearners' | 'roleRecheckMs'>;
 
 // How often members are asked again while there is no leader.
 const PROBE_MS = 100;
@@ -137,7 +134,7 @@ export class LeaderTracker {
 
   private async ask(state: EndpointState, connection: Connection): Promise<void> {
     try {
-      const status = await connection.ask(MaintenanceService.methods.status, {}, this.options.dialTimeoutMs);
+      const status = await connection.status();
       if (state.connection === connection) this.learn(state, status);
     } catch (error) {
       state.lastError = error as Error;

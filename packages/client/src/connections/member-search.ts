@@ -1,7 +1,7 @@
 // Looks for a working member behind an endpoint, which may be a load balancer that keeps open connections where they are.
 // A connection is replaced only if its member itself reports that it has no leader or no vote, and a second connection
 // has reached a voter of the same cluster that has a leader. So neither slowness nor a cluster-wide outage closes one.
-import { MaintenanceService, type StatusResponse } from '@understudy/protocol';
+import type { StatusResponse } from '@understudy/protocol';
 import { sleepInBackground } from '../runtime/timers.js';
 import type { Connection } from './connection.js';
 import type { EndpointState } from './endpoint-state.js';
@@ -24,14 +24,12 @@ const SLOW_ROUND_MS = 5000;
 
 export class MemberSearch {
   private readonly deps: MemberSearchDeps;
-  private readonly timeoutMs: number;
   private readonly candidates = new Set<Connection>();
   private isRunning = false;
   private closed = false;
 
-  constructor(deps: MemberSearchDeps, timeoutMs: number) {
+  constructor(deps: MemberSearchDeps) {
     this.deps = deps;
-    this.timeoutMs = timeoutMs;
   }
 
   /** To be called at any sign that a member does not serve. A false alarm costs one status request per endpoint. */
@@ -92,7 +90,7 @@ export class MemberSearch {
 
   private async status(connection: Connection | undefined): Promise<StatusResponse | undefined> {
     if (connection?.isOpen !== true || connection.clusterId === 0) return undefined;
-    return await connection.ask(MaintenanceService.methods.status, {}, this.timeoutMs).catch(() => undefined);
+    return await connection.status().catch(() => undefined);
   }
 }
 

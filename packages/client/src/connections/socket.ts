@@ -29,6 +29,8 @@ export interface SocketEnd {
   readonly error?: Error | undefined;
   /** The URL, if the handshake was answered with a redirect. */
   readonly redirect?: string | undefined;
+  /** A server was reached that is not known to be Understudy, and it took no WebSocket. */
+  readonly maySpeakGrpc?: boolean;
 }
 
 export interface SocketDeps {

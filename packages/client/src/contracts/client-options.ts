@@ -6,6 +6,11 @@ import { RETRY_MODES, type RetryMode } from './retry-policy.js';
 /** Options of a client; every option has a default. */
 export interface ClientOptions {
   /**
+   * `websocket` is Understudy's own protocol, and the faster one. `grpc` also reaches etcd, and passes a proxy that
+   * accepts only gRPC; browsers do not have it. Default `auto`: gRPC at each endpoint that takes no WebSocket.
+   */
+  readonly transport?: 'auto' | 'websocket' | 'grpc';
+  /**
    * Milliseconds a call may take, retries included, unless the call has its own `timeoutMs`. Default 5000; 1 to 1 hour.
    */
   readonly timeoutMs?: number;
@@ -74,6 +79,7 @@ const HOUR_MS = 3_600_000;
 export const MAX_TIMEOUT_MS = HOUR_MS;
 
 const DEFAULTS: ResolvedClientOptions = {
+  transport: 'auto',
   timeoutMs: 5000,
   dialTimeoutMs: 2000,
   backoffBaseMs: 50,
@@ -124,6 +130,7 @@ export function resolveOptions(options: ClientOptions = {}): ResolvedClientOptio
   for (const [field, [min, max]] of Object.entries(BOUNDS)) {
     checkNumber(field, resolved[field as NumberField], min, max);
   }
+  choice('transport', resolved.transport, { auto: true, websocket: true, grpc: true });
   choice('retry', resolved.retry, RETRY_MODES);
   choice('readers', resolved.readers, READERS_MODES);
   flag('followLeader', resolved.followLeader);

@@ -1,4 +1,5 @@
 // The error for everything that ends because the endpoints no longer lead to the same cluster.
+import { withJsonIds } from '@understudy/protocol/internal';
 import { ClientError, type ClientErrorCode, type ClusterChange } from './client-error.js';
 
 export function otherCluster(endpoint: string, expectedId: number, foundId: number): ClientError {
@@ -17,7 +18,11 @@ export function withCode(code: ClientErrorCode, change: ClientError): ClientErro
 }
 
 function changeError(message: string, endpoint: string, clusterChange: ClusterChange): ClientError {
-  return new ClientError('FAILED_PRECONDITION', message, { outcome: 'not-applied', endpoint, clusterChange });
+  return new ClientError('FAILED_PRECONDITION', message, {
+    outcome: 'not-applied',
+    endpoint,
+    clusterChange: withJsonIds(clusterChange),
+  });
 }
 
 function hexId(id: number): string {

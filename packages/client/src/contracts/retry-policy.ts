@@ -15,7 +15,19 @@ export type RetryMode = 'safe' | 'at-least-once' | 'never';
 export const RETRY_MODES: Readonly<Record<RetryMode, true>> = { safe: true, 'at-least-once': true, never: true };
 
 /** What a failure reveals about the member that answered, or about the cluster. */
-export type FailureHint = 'none' | 'leader-lost' | 'not-a-voter' | 'overloaded' | 'bad-token' | 'no-token';
+export type FailureHint =
+  | 'none'
+  | 'leader-lost'
+  | 'not-a-voter'
+  | 'overloaded'
+  | 'bad-token'
+  | 'no-token'
+  | 'wrong-user';
+
+/** Whether another token may help. */
+export function isAboutToken(hint: FailureHint): boolean {
+  return hint === 'bad-token' || hint === 'wrong-user';
+}
 
 export interface Failure {
   /** The outcome if the call was a write. */

@@ -3,7 +3,6 @@
 // answer within a part of the time, another one is asked too: the first may be slow, or frozen with its connections
 // open.
 import {
-  type ClientStream,
   type LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
   LeaseService,
@@ -13,12 +12,14 @@ import {
 } from '@understudy/protocol';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { Dispatcher } from '../calls/dispatcher.js';
+import type { Connection } from '../connections/connection.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
+import type { Stream } from '../connections/transport.js';
 import type { CallOptions } from '../contracts/call-options.js';
 import { ClientError, serverError } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
-import { classifyWithToken } from '../contracts/retry-policy.js';
+import { isAboutToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
 import { ENDED, type LinkedSignal, linkSignals, onAbort } from '../runtime/abort-signals.js';
 import { limitTime, sleep } from '../runtime/time-limit.js';
@@ -92,9 +93,9 @@ async function renewBy(
     }
     const { state, error } = result;
     if (state === undefined || error === undefined) continue;
-    const { transient, hint } = classifyWithToken(error, pool.canRenewToken(refusedTokens));
+    const { transient, hint } = pool.classify(error, refusedTokens);
     if (!transient) throw serverError(error, state.endpoint.name);
-    if (hint === 'bad-token') refusedTokens += 1;
+    if (isAboutToken(hint)) refusedTokens += 1;
     pool.applyHint(hint, state);
     failures += 1;
     // No pause after the first failure: another member may be connected.
@@ -138,7 +139,10 @@ class Attempts {
     const state = await deps.dispatcher.connection({ pinned: this.pinned, avoid: this.last.state }, running.signal);
     this.last = { state, error: undefined };
     const sentAtMs = performance.now();
-    const answer = await ask(state, id, running.signal);
+    const { connection } = state;
+    // A deposed leader of etcd may still renew. After this check, any successor starts the lease's time after `sentAtMs`.
+    const refusal = connection?.etcd && (await connection.etcd.confirmLeader(running.signal));
+    const answer = refusal ?? (await ask(connection, id, running.signal));
     if (answer === undefined || answer instanceof RpcError) {
       this.last = { state, error: answer };
       return this.last;
@@ -182,7 +186,7 @@ function gaveUp({ state, error }: Failure, timeoutMs: number, signal: AbortSigna
 
 // The first answer of a stream, or why there is none; undefined if the signal came first.
 function ask(
-  { connection }: EndpointState,
+  connection: Connection | undefined,
   id: bigint,
   signal: AbortSignal,
 ): Promise<LeaseKeepAliveResponse | RpcError | undefined> {
@@ -193,14 +197,16 @@ function ask(
     }
     const done = (result: LeaseKeepAliveResponse | RpcError | undefined): void => {
       unlisten();
-      stream?.cancel();
+      // etcd counts a cancelled stream as a failed request.
+      if (result === undefined) stream?.cancel();
+      else stream?.halfClose();
       resolve(result);
     };
     const sink: StreamSink = {
       message: (payload) => done(LeaseKeepAliveResponse.decode(payload)),
       end: (error) => done(error ?? closedEarly()),
     };
-    let stream: ClientStream<LeaseKeepAliveRequest> | undefined;
+    let stream: Stream<LeaseKeepAliveRequest> | undefined;
     const unlisten = onAbort(signal, () => done(undefined));
     try {
       stream = connection.session.openStream(LeaseService.methods.leaseKeepAlive, sink);

@@ -3,9 +3,15 @@ import { createHash } from 'node:crypto';
 import { ClientBase, type ClientDeps } from '../client/client-base.js';
 import type { Platform } from '../connections/platform.js';
 import type { ClientOptions } from '../contracts/client-options.js';
+import { GrpcTransport } from '../grpc/grpc-transport.js';
 import { openSocket } from './socket.js';
 
-const NODE: Platform = { openSocket, sha256: () => createHash('sha256'), hasUnixSockets: true };
+const NODE: Platform = {
+  openSocket,
+  openGrpc: (deps, options) => new GrpcTransport(deps, options),
+  sha256: () => createHash('sha256'),
+  hasUnixSockets: true,
+};
 
 /** A connection to a cluster: the keyspace of all keys, and calls about leases, members and users. */
 export class Client extends ClientBase {

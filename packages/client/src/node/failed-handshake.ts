@@ -5,7 +5,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:tls';
 import type { Endpoint } from '../connections/endpoint.js';
 
-const PROXY = 'a proxy before a member must pass WebSocket (HTTP/1.1 upgrades) or plain TCP, not only gRPC';
+const PROXY = 'a proxy before a member must pass WebSocket (HTTP/1.1 upgrades) or plain TCP';
 const REFUSED_CERTIFICATE =
   'it probably refused the client certificate (untrusted CA, expired, revoked, or name not allowed), and its log says why';
 /** How long the search for a cause may delay the failure. */
@@ -16,6 +16,9 @@ const OURS: ReadonlySet<number | undefined> = new Set([307, 403, 503]);
 /** The type of the frame with which every HTTP/2 server begins, and that of the frame with which it gives up. */
 const HTTP2_FRAMES: ReadonlySet<number | undefined> = new Set([4, 7]);
 
+/** The endpoint may be an etcd, or a proxy that passes only gRPC. */
+export class NoWebSocket extends Error {}
+
 /** For a handshake that was answered by something else than an upgrade. Never rejects. */
 export async function explainRefusal(endpoint: Endpoint, response: IncomingMessage): Promise<Error> {
   const { statusCode, headers } = response;
@@ -24,8 +27,9 @@ export async function explainRefusal(endpoint: Endpoint, response: IncomingMessa
   if (!endpoint.secure && statusCode === 400 && /HTTPS|TLS|SSL/.test(body)) return new Error(servesTls(endpoint));
   const [reason = ''] = /html/.test(headers['content-type'] ?? '') ? [] : body.trim().split('\n');
   const said = reason === '' ? '' : ` (${reason.slice(0, MAX_REASON_CHARACTERS)})`;
-  const hint = OURS.has(statusCode) && reason !== '' ? '' : `; it is not a client port of Understudy, or ${PROXY}`;
-  return new Error(`${endpoint.name} answered the handshake with HTTP ${statusCode}${said}${hint}`);
+  const text = `${endpoint.name} answered the handshake with HTTP ${statusCode}${said}`;
+  if (OURS.has(statusCode) && reason !== '') return new Error(text);
+  return new NoWebSocket(`${text}; it is not a client port of Understudy, or ${PROXY}`);
 }
 
 /** For a handshake without an answer in HTTP/1.1; `error` itself if it says enough. Never rejects. */
@@ -38,13 +42,16 @@ export async function explainFailure(
   const { code = '', rawPacket } = error as NodeJS.ErrnoException & { rawPacket?: Buffer };
   const { name, secure } = endpoint;
   const because = (text: string): Error => new Error(text, { cause: error });
+  const noWebSocket = (text: string): Error => new NoWebSocket(`${text} ${PROXY}`, { cause: error });
+  // Bun does not pass on the answer to a handshake.
+  if (/Expected 101/.test(error.message)) return noWebSocket(`${name} refused the handshake;`);
   if (/handshake has timed out/.test(error.message)) return because(`${name} has not answered the handshake in time`);
   const isUnreadable = code.startsWith('HPE_');
   if (
     (isUnreadable && rawPacket?.[0] === 0 && HTTP2_FRAMES.has(rawPacket[3])) ||
     /no application protocol/.test(error.message)
   ) {
-    return because(`${name} speaks only HTTP/2; ${PROXY}`);
+    return noWebSocket(`${name} speaks only HTTP/2;`);
   }
   const [, alert] = /alert ([a-z ]+)/.exec(error.message) ?? [];
   if (alert !== undefined) {
@@ -57,13 +64,13 @@ export async function explainFailure(
     return because(`${name} does not serve TLS; write it with ${schemeOf(endpoint)}://`);
   }
   if (hasCertificate && (code === 'ECONNRESET' || code === 'EPIPE')) {
-    return because(`${name} closed the connection (${error.message}); ${REFUSED_CERTIFICATE}; otherwise, ${PROXY}`);
+    return noWebSocket(`${name} closed the connection (${error.message}); ${REFUSED_CERTIFICATE}; otherwise,`);
   }
   if (!isUnreadable && error.message !== 'socket hang up' && !/^(read|write) E(CONNRESET|PIPE)/.test(error.message)) {
     return error;
   }
   if (!secure && (await answersTls(endpoint, signal))) return because(servesTls(endpoint));
-  return because(`${name} closed the connection without an answer (${error.message}); if it is up, ${PROXY}`);
+  return noWebSocket(`${name} closed the connection without an answer (${error.message}); if it is up,`);
 }
 
 function schemeOf({ socketPath }: Endpoint): string {

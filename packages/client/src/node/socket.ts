@@ -3,7 +3,7 @@ import type { Socket as TcpSocket } from 'node:net';
 import { type ClientOptions, WebSocket } from 'ws';
 import type { Socket, SocketDeps, SocketOptions } from '../connections/socket.js';
 import { TRUST } from '../contracts/tls-options.js';
-import { explainFailure, explainRefusal } from './failed-handshake.js';
+import { explainFailure, explainRefusal, NoWebSocket } from './failed-handshake.js';
 import { connectToSocket } from './unix-socket.js';
 
 const SEND_OPTIONS = { binary: true, compress: false };
@@ -38,13 +38,14 @@ export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, opti
     const error = await explainRefusal(endpoint, response);
     request.destroy();
     const redirect = response.statusCode === TEMPORARY_REDIRECT ? response.headers.location : undefined;
-    events.closed({ error, redirect });
+    events.closed({ error, redirect, maySpeakGrpc: redirect === undefined && error instanceof NoWebSocket });
   });
   // A failed handshake does not always emit a close event.
   socket.on('error', async (error) => {
     if (explaining) return;
     explaining = tcp === undefined && !ended.signal.aborted;
-    events.closed({ error: explaining ? await explainFailure(endpoint, error, hasCertificate, ended.signal) : error });
+    const cause = explaining ? await explainFailure(endpoint, error, hasCertificate, ended.signal) : error;
+    events.closed({ error: cause, maySpeakGrpc: cause instanceof NoWebSocket });
     socket.terminate();
   });
   socket.on('close', () => {

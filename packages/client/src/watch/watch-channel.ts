@@ -3,7 +3,6 @@
 // others; a watch whose reader falls behind is removed by its owner. Now and then the server is asked up to which revision
 // its watches have everything: a watch without events can then continue there, also if earlier history is compacted.
 import {
-  type ClientStream,
   type RpcError,
   type StreamSink,
   type WatchCreateRequest,
@@ -12,6 +11,7 @@ import {
   WatchService,
 } from '@understudy/protocol';
 import type { Connection } from '../connections/connection.js';
+import type { Stream } from '../connections/transport.js';
 import { headerOf } from '../kv/kv-results.js';
 import { inBackground } from '../runtime/timers.js';
 
@@ -34,9 +34,10 @@ export class WatchChannel implements StreamSink {
   private readonly watches = new Map<number, WatchSink>();
   // requested and not answered yet, in order
   private readonly asked = new Set<number>();
-  private lastId = 0;
+  // etcd's proxy ignores the requested ids, and numbers the accepted watches of a stream from 0; so this does the same
+  private nextId = 0;
   private awaitsProgress = false;
-  private stream: ClientStream<WatchRequest> | undefined = undefined;
+  private stream: Stream<WatchRequest> | undefined = undefined;
   // runs while there is a stream
   private progressTimer: NodeJS.Timeout | undefined = undefined;
 
@@ -58,15 +59,17 @@ export class WatchChannel implements StreamSink {
   add(request: WatchCreateRequest, sink: WatchSink): () => void {
     // A member without a leader has no events: the watch fails and begins again on another one.
     this.stream ??= this.connection.session.openStream(WatchService.methods.watch, this, { requireLeader: true });
-    this.progressTimer ??= inBackground(
-      setInterval(() => this.stream?.send({ progressRequest: {} }), PROGRESS_INTERVAL_MS),
-    );
-    this.lastId += 1;
-    const watchId = this.lastId;
+    if (this.connection.etcd?.hasWatchBugs !== true) {
+      this.progressTimer ??= inBackground(
+        setInterval(() => this.stream?.send({ progressRequest: {} }), PROGRESS_INTERVAL_MS),
+      );
+    }
+    const watchId = this.nextId;
+    this.nextId += 1;
     this.watches.set(watchId, sink);
     this.asked.add(watchId);
     this.stream.send({ createRequest: { ...request, watchId } });
-    return () => this.remove(watchId);
+    return () => this.remove(watchId, true);
   }
 
   /** Has `reached` called on every watch soon. Requests that overlap share one answer. */
@@ -81,12 +84,12 @@ export class WatchChannel implements StreamSink {
     if (channels.get(this.connection) === this) channels.delete(this.connection);
   }
 
-  private remove(watchId: number): void {
+  private remove(watchId: number, isAtServer: boolean): void {
     if (!this.watches.delete(watchId)) return;
     if (this.watches.size === 0) {
       this.stream?.cancel();
       this.forgetStream();
-    } else if (!this.asked.has(watchId)) {
+    } else if (isAtServer && !this.asked.has(watchId)) {
       this.stream?.send({ cancelRequest: { watchId } });
     }
   }
@@ -105,7 +108,8 @@ export class WatchChannel implements StreamSink {
     if (watchId === undefined) return;
     if (answer.created) this.asked.delete(watchId);
     const sink = this.watches.get(watchId);
-    if (answer.canceled) this.watches.delete(watchId);
+    if (answer.canceled) this.remove(watchId, false);
+    if (refused && this.connection.etcd !== undefined) this.restartUnanswered();
     if (sink !== undefined) sink.answer(answer, payload.length);
     // The watch was given up before the server began it; it can only be ended now.
     else if (answer.created && !refused) this.stream?.send({ cancelRequest: { watchId } });
@@ -118,7 +122,18 @@ export class WatchChannel implements StreamSink {
     for (const sink of ended) sink.end(error);
   }
 
+  // After a refusal, the ids of etcd's proxy differ from the requested ones.
+  private restartUnanswered(): void {
+    this.retire();
+    for (const watchId of this.asked) {
+      const sink = this.watches.get(watchId);
+      this.remove(watchId, true);
+      sink?.end(undefined);
+    }
+  }
+
   private forgetStream(): void {
+    this.retire();
     this.asked.clear();
     this.awaitsProgress = false;
     this.stream = undefined;

@@ -17,7 +17,7 @@ import type { EndpointState } from '../connections/endpoint-state.js';
 import { ClientError, codeOf } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { otherCluster, withCode } from '../contracts/cluster-change.js';
-import { classifyWithToken } from '../contracts/retry-policy.js';
+import { isAboutToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
 import { ENDED, onAbort } from '../runtime/abort-signals.js';
 import { WatchChannel, type WatchSink } from './watch-channel.js';
@@ -128,8 +128,11 @@ export class WatchStream implements WatchSink {
       this.fragments = [];
       this.fragmentBytes = 0;
       this.channel = connection && WatchChannel.on(connection);
+      // A compaction that may have dropped a delete fails a watch that resumes one revision early.
+      const isEarly = connection?.etcd?.hasWatchBugs && this.clusterId !== undefined && this.nextRevision > 1;
+      const startRevision = isEarly ? this.nextRevision - 1 : this.nextRevision;
       if (this.channel === undefined) this.reopen();
-      else this.leave = this.channel.add({ ...this.request, startRevision: this.nextRevision }, this);
+      else this.leave = this.channel.add({ ...this.request, startRevision }, this);
     } catch (error) {
       if (error instanceof ClientError) this.fail(error);
       else this.end(error as RpcError);
@@ -231,7 +234,7 @@ export class WatchStream implements WatchSink {
   private judge(status: RpcStatus): void {
     const { pool } = this.deps;
     const { state } = this;
-    const { transient, hint } = classifyWithToken(status, pool.canRenewToken(this.renewals));
+    const { transient, hint } = pool.classify(status, this.renewals);
     const isAtReader = this.readerTurn !== undefined && state?.role === 'learner';
     if (isAtReader && transient) {
       pool.readers.failed(state, 'watch', hint);
@@ -243,7 +246,7 @@ export class WatchStream implements WatchSink {
       this.fail(new ClientError(codeOf(status), status.text, details));
       return;
     }
-    if (hint === 'bad-token') {
+    if (isAboutToken(hint)) {
       this.renewals += 1;
       if (state?.connection !== undefined) WatchChannel.on(state.connection).retire();
     }

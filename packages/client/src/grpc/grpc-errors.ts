@@ -1,0 +1,55 @@
+// Gives gRPC's failures an outcome, which its statuses lack. An error counts as `not-applied` only if etcd returns it
+// before it proposes the request, or when every member refuses the entry. Everything else is `unknown`.
+import {
+  decodeGrpcStatusText,
+  etcdErrorName,
+  etcdErrors,
+  type Outcome,
+  RpcError,
+  StatusCode,
+  toStatusCode,
+} from '@understudy/protocol';
+
+const { CANCELLED, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, UNAVAILABLE, UNIMPLEMENTED } = StatusCode;
+
+/** Temporary failures that etcd has no status for. It sends them as UNKNOWN. */
+const UNNAMED = new Map<string, readonly [StatusCode, Outcome]>([
+  // The member has not appended or forwarded the entry, as during a transfer of leadership.
+  ['raft proposal dropped', [UNAVAILABLE, 'not-applied']],
+  ['not a primary lessor', [UNAVAILABLE, 'not-applied']],
+  ['raft: stopped', [UNAVAILABLE, 'unknown']],
+  ['context canceled', [UNAVAILABLE, 'unknown']],
+  ['etcdserver: request cancelled', [UNAVAILABLE, 'unknown']],
+  ['context deadline exceeded', [DEADLINE_EXCEEDED, 'unknown']],
+]);
+
+/** These methods take several steps in the server, so a temporary failure may follow a write. */
+const SEVERAL_STEPS = /^\/v3(lock|election)pb\./;
+
+/** The error for the fields `grpc-status` and `grpc-message` of a call to `path`. */
+export function statusError(path: string, status: string, message: string): RpcError {
+  const code = toStatusCode(Number(status));
+  const text = decodeGrpcStatusText(message);
+  if (code === UNIMPLEMENTED) return new RpcError(code, whyUnimplemented(path, text), { outcome: 'not-applied' });
+  // A call that this client cancels gets no status, so the server has cancelled it, as when it stops.
+  if (code === CANCELLED) return unavailable(text, 'unknown');
+  const name = etcdErrorName(text);
+  if (name !== undefined) {
+    const known = etcdErrors[name];
+    // etcd applies the write that exceeds its quota, and then reports the error.
+    const mayBeApplied = name === 'noSpace' || (known.retryable && SEVERAL_STEPS.test(path));
+    return RpcError.from(mayBeApplied ? { ...known, outcome: 'unknown' } : known);
+  }
+  const isTooLarge = code === RESOURCE_EXHAUSTED && text.startsWith('grpc: received message larger than max');
+  const [meant, outcome] = UNNAMED.get(text) ?? [code, isTooLarge ? 'not-applied' : 'unknown'];
+  return new RpcError(meant, text, { outcome, retryable: meant === UNAVAILABLE || meant === DEADLINE_EXCEEDED });
+}
+
+export function unavailable(text: string, outcome: Outcome, cause?: unknown): RpcError {
+  return new RpcError(UNAVAILABLE, text, { retryable: true, outcome, cause });
+}
+
+function whyUnimplemented(path: string, text: string): string {
+  if (!path.startsWith('/understudy.')) return text;
+  return `only Understudy has the call ${path.slice(1)}; this server is an etcd, or an earlier release`;
+}
