@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Client } from '@understudy/client';
-import { TestCluster, type TestMember } from '@understudy/testbed';
+import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { ladderStatus, seen, setPolicy, voted } from './ladder-status.js';
 
@@ -55,9 +55,9 @@ it.skipIf(!canHang)('disks that are all slow show in the status and in a forecas
   const election = await seen('all disks are slow', async () => {
     await writeFile(hang, join('member', 'wal'));
     const written = client.put('key', 'value');
-    for (const member of cluster.members) await seen('its sync is late', () => hasWaited(member));
-    await rm(hang);
-    await written;
+    // If the leader was in an earlier sync, the write may reach no other member, and the attempt is repeated.
+    const late = cluster.members.map((member) => waitUntil('its sync is late', () => hasWaited(member), 5000));
+    await Promise.all([written, Promise.all(late).finally(() => rm(hang))]);
     const { steps } = await client.ladder.whatIf({ fail: [(await cluster.leader()).name] });
     const { problems } = (await client.ladder.picture()).state;
     const slow = problems?.items.filter(({ code }) => code === 'disk-slow');
