@@ -150,7 +150,7 @@ describe('a pinned client', () => {
     expect(first.member(0).calls).toEqual([]);
   });
 
-  it.each([0, 1.5, '', 'prod', 'ffffffffffffffff'])('refuses the id %j', (clusterId) => {
+  it.each([0, 1.5, '', 'prod', '1ffffffffffffffff'])('refuses the id %j', (clusterId) => {
     expect(() => connect({ clusterId })).toThrow('clusterId');
   });
 });

@@ -69,6 +69,17 @@ it('a view follows its client to a cluster that has another value at the same re
   expect(contentOf(view)).toBe('k=new');
 });
 
+it('a view connects to a recreated cluster of the same id only with the keys of that cluster', async () => {
+  await using next = await FakeCluster.start();
+  await using writer = new Client({ endpoints: next.endpoints }, { timeoutMs: 60_000 });
+  await other.put('obsolete', 'old');
+  for (const key of ['a', 'b']) await writer.put(key, 'new');
+  await using view = await client.view({ prefix: '' });
+  client.setEndpoints(next.endpoints);
+  await once(view, 'connected');
+  expect(contentOf(view)).toBe('a=new,b=new');
+});
+
 it('a view exposes the error of a refused watch, recovers, and disconnects when its client closes', async () => {
   cluster.member(1).refuseWatch = () => etcdErrors.permissionDenied.text;
   const view = await client.view('k', { consistency: 'serializable' });

@@ -1,6 +1,6 @@
 import { etcdError } from '@understudy/protocol';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Client, ClientError, type Keyspace } from '../src/index.js';
+import { Client, ClientError, type Keyspace, type Lock } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
@@ -355,26 +355,38 @@ describe('callers that share a lease', () => {
       owners.push(owner);
       await other.get('k');
     });
-    await Promise.all([...turns, queued(4, 'a/l/').then(() => first[Symbol.asyncDispose]())]);
+    await Promise.all([...turns, other.get('k').then(() => first[Symbol.asyncDispose]())]);
   });
 
-  it('wait behind the key that an etcd client has under that lease, and leave it alone', async () => {
+  it.each(['lock', 'tryLock', 'campaign'] as const)('resume the place of an earlier process: %s', async (call) => {
     const { id: lease } = await client.lease.grant(600);
-    const key = `l/${lease.toString(16)}`;
-    await other.put(key, '', { lease });
-    await expect(client.lock('l', { lease, signal: AbortSignal.timeout(100) })).rejects.toThrow('aborted');
+    const { header } = await other.put(`l/${lease.toString(16)}`, 'before', { lease });
+    const owner = await (call === 'campaign'
+      ? client.election.campaign('l', 'after', { lease })
+      : client[call]('l', { lease }));
+    expect(owner?.fencingToken).toBe(header.revision);
+    if (call === 'campaign') expect((await other.election.leader('l'))?.text()).toBe('after');
+  });
+
+  it('leave the key of the holder alone when they try the lock, give up or close', async () => {
+    const { id: lease } = await client.lease.grant(600);
+    const { key } = await other.lock('l', { lease });
+    expect(await client.tryLock('l', { lease })).toBeUndefined();
+    await expect(client.lock('l', { lease, signal: AbortSignal.timeout(10) })).rejects.toThrow('aborted');
+    const waiting = client.lock('l', { lease }).catch((error: unknown) => error);
+    await other.get(key).then(() => client.close());
+    expect(await waiting).toMatchObject({ code: 'CANCELLED' });
     expect((await other.get(key)).kv?.version).toBe(1);
   });
 
-  it('do not mistake the current holder for their own unanswered tryLock', async () => {
+  it('take over a lost lock, whose late release then changes nothing', async () => {
     const { id: lease } = await client.lease.grant(600);
-    await other.lock('l', { lease });
-    const member = cluster.member(0);
-    member.intercept = ({ name }) => {
-      if (name === 'Txn' && member.countOf('Txn') === 2) member.disconnect();
-      return false;
-    };
-    await expect(client.tryLock('l', { lease })).rejects.toMatchObject({ outcome: 'unknown' });
+    const keeper = client.lease.keepAlive(lease);
+    const lost = await client.lock('l', { lease });
+    await keeper.close();
+    const resumed = await client.lock('l', { lease });
+    await lost.release();
+    expect((await other.get(resumed.key)).kv).toBeDefined();
   });
 
   it('are not blocked by a release that failed', async () => {
@@ -396,7 +408,7 @@ it.each([false, true])('close gives up leaderships, locks and waits; finish: %s'
   const { id: lease } = await client.lease.grant(600);
   await client.election.campaign('l/a', 'me', { ttl: 600 });
   await client.lock('l/b', { lease });
-  const waiting = client.lock('l/b', { lease }).catch((error: unknown) => error);
+  const waiting = client.lock('l/b', { ttl: 600 }).catch((error: unknown) => error);
   await queued(3);
   await Promise.all([client.close({ finish }), client.close({ finish })]);
   expect(await waiting).toMatchObject({ code: 'CANCELLED' });
@@ -425,6 +437,18 @@ describe('withLock', () => {
 
   it('gives the result of its callback although the release fails', async () => {
     expect(await client.withLock('l', () => client.close().then(() => 'done'))).toBe('done');
+  });
+
+  it.each([false, true])('keeps the lock after close until its callback ends; own lease: %s', async (hasLease) => {
+    const options = hasLease ? { lease: (await client.lease.grant(600)).id } : { ttl: 600 };
+    const work = async ({ lostSignal }: Lock): Promise<void> => {
+      await client.close({ finish: true });
+      expect(lostSignal.aborted).toBe(true);
+      expect(await other.tryLock('app/l', options)).toBeUndefined();
+      expect((await other.getAll('app/l/')).count).toBe(1);
+    };
+    await client.namespace('app/').withLock('l', work, options);
+    await queued(0, 'app/l/');
   });
 
   it('joins the queue again if it loses its place during the wait', async () => {

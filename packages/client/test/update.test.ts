@@ -36,6 +36,15 @@ it('an update keeps the lease, and may leave the key alone, throw or delete', as
   expect([await client.update('n', async () => null), await stored()]).toEqual([undefined, undefined]);
 });
 
+it('an update gives up after maxAttempts conflicts', async () => {
+  const outrun: Updater = () => other.update('n', increment).then(() => 'slow');
+  await expect(client.update('n', outrun, { maxAttempts: 3 })).rejects.toMatchObject({
+    code: 'ABORTED',
+    outcome: 'not-applied',
+  });
+  expect(await stored()).toBe('3');
+});
+
 it('what was read in one cluster is not written to the next', async () => {
   let calls = 0;
   await client.update('n', async () => {

@@ -8,6 +8,7 @@ import {
   KeyValue,
   LeaseGrantRequest,
   Member,
+  MemberRemoveRequest,
   ProtocolError,
   PutRequest,
   RangeRequest,
@@ -48,7 +49,13 @@ describe('64-bit integers', () => {
     ['08 80 80 80 80 80 80 80 80 80 01', MAX],
     ['08 ff ff ff ff ff ff ff ff ff 01', MAX],
   ])('unsigned %s is %d', (hex, value) => {
-    expect(Member.decode(bytes(hex)).id).toBe(value);
+    expect(MemberRemoveRequest.decode(bytes(hex)).id).toBe(value);
+  });
+
+  it.each([MAX, 2n ** 53n, 2n ** 63n, 2n ** 64n - 1n])('the member id %s stays exact, also in JSON', (id) => {
+    const member = Member.decode(MemberRemoveRequest.encode({ id: id as number }));
+    expect(member.id).toBe(id);
+    expect(String(JSON.parse(JSON.stringify(member)).id)).toBe(String(id));
   });
 
   it.each([

@@ -45,6 +45,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/range-list.test.ts',
   'apps/server/test/standby-trust.test.ts',
   'packages/cluster/test/e2e/roles.test.ts',
+  'packages/client/test/e2e/cluster.test.ts',
   'packages/client/test/e2e/mirror.test.ts',
   'packages/membership/test/every-cluster.test.ts',
   'packages/membership/test/random-life.test.ts',

@@ -18,9 +18,11 @@ import { invalidArgument } from '../contracts/client-error.js';
 import { type ClientOptions, type ResolvedClientOptions, resolveOptions } from '../contracts/client-options.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
 import { Keyspace, type KeyspaceDeps } from '../keyspace/keyspace.js';
+import type { TxnSpec } from '../kv/txn.js';
 import type { LeaseKeeper } from '../leases/lease-keeper.js';
 import { Leases } from '../leases/leases.js';
-import { LockLeases } from '../leases/lock-leases.js';
+import { LockLeases, RELEASE_MS } from '../leases/lock-leases.js';
+import { atMost } from '../runtime/time-limit.js';
 import { inBackground } from '../runtime/timers.js';
 import { startedEndpoints, votingEndpoints } from './voting-endpoints.js';
 
@@ -133,6 +135,11 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     return this.core.pool.identity.id;
   }
 
+  /** What the cluster runs; undefined until an endpoint has answered. Behind etcd's gRPC proxy it is always `etcd`. */
+  get serverKind(): 'understudy' | 'etcd' | undefined {
+    return this.core.pool.serverKind;
+  }
+
   /** The endpoints that calls go to, as they were configured. */
   get endpoints(): string[] {
     return this.core.pool.endpointNames;
@@ -158,7 +165,10 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     if (usable.length > 0) this.setEndpoints(usable);
   }
 
-  /** Ends watches and keep-alives, fails pending calls with CANCELLED, releases locks and leaderships, and disconnects. */
+  /**
+   * Ends watches and keep-alives, fails pending calls with CANCELLED, releases locks and leaderships, and disconnects.
+   * A lock under which a callback runs stays until that callback or its lease has ended.
+   */
   close(): Promise<void>;
   /** Closes the client. With `finish`, waits for pending calls first. */
   close(options?: CloseOptions): Promise<void>;
@@ -190,11 +200,8 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   }
 }
 
-function assemble(
-  platform: Platform,
-  { endpoints, tls, auth: fixed, credentials, token, clusterId, random = Math.random }: ClientDeps,
-  options: ResolvedClientOptions,
-): Core {
+function assemble(platform: Platform, deps: ClientDeps, options: ResolvedClientOptions): Core {
+  const { endpoints, tls, auth: fixed, credentials, token, clusterId, random = Math.random } = deps;
   if (credentials !== undefined && (fixed ?? token) !== undefined) {
     throw invalidArgument('credentials excludes auth and token');
   }
@@ -225,7 +232,15 @@ function assemble(
   const dispatcher = new Dispatcher({ pool, random }, options);
   const keepers = new Set<LeaseKeeper>();
   const lease = new Leases({ pool, dispatcher, random, options }, keepers);
-  const lockLeases = new LockLeases(lease, () => pool.identity.signal);
+  const lockLeases = new LockLeases(
+    lease,
+    () => pool.identity.signal,
+    (txn) =>
+      sendOnce(
+        assemble(platform, { ...deps, endpoints: pool.endpointNames, clusterId: pool.identity.id }, options),
+        txn,
+      ),
+  );
   const observers = new Observers({ pool, tls, auth, token, pinnedId, random, platform }, options);
   return {
     platform,
@@ -240,6 +255,12 @@ function assemble(
     observers,
     watchers: new Set(),
   };
+}
+
+async function sendOnce(core: Core, txn: TxnSpec): Promise<void> {
+  await atMost(RELEASE_MS, new Keyspace(core, new Uint8Array(0)).txn(txn, { retry: 'at-least-once' }));
+  await core.dispatcher.close(async () => {});
+  core.pool.close();
 }
 
 function parseClusterId(given: number | string): number {

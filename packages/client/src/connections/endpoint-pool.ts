@@ -64,6 +64,8 @@ export class EndpointPool {
   readonly tracker: LeaderTracker;
   readonly readers: Readers;
   readonly search: MemberSearch;
+  /** Of the last connection to the client's cluster. */
+  serverKind: 'understudy' | 'etcd' | undefined = undefined;
   private readonly deps: EndpointPoolDeps;
   private readonly options: ResolvedClientOptions;
   private states: EndpointState[];
@@ -413,7 +415,10 @@ export class EndpointPool {
   private checkCluster(state: EndpointState, connection: Connection): ClientError | undefined {
     if (state.role === 'foreign' || state.role === 'standby') state.role = 'unknown';
     const mismatch = this.identity.check(state, connection);
-    if (mismatch === undefined) return undefined;
+    if (mismatch === undefined) {
+      this.serverKind = connection.etcd === undefined ? 'understudy' : 'etcd';
+      return undefined;
+    }
     state.role = 'foreign';
     state.lastError = mismatch;
     if (this.identity.pinnedId === undefined) return mismatch;

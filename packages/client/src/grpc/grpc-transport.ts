@@ -128,9 +128,9 @@ export class GrpcTransport implements Transport {
 
   private whyNotOpened(cause: Error | undefined): Error {
     const { endpoint, webSocketError } = this.deps;
-    // OpenSSL's errors have their short form in `reason`.
-    const { message = 'the connection was closed', reason = message, code } = (cause ?? {}) as Record<string, string>;
-    const text = reason || code;
+    // An error for several addresses has only a code.
+    const { message = 'the connection was closed', code } = (cause ?? {}) as Record<string, string>;
+    const text = message.trim() || code;
     if (this.session.bytesRead > 0) return new Error(`${endpoint.name}: ${text}`, { cause });
     if (webSocketError === undefined) return new Error(`${endpoint.name} took no gRPC connection: ${text}`, { cause });
     return new Error(`${webSocketError.message}; gRPC failed too: ${text}`, { cause });

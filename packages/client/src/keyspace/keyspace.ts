@@ -5,7 +5,7 @@ import { callable, type Names } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, NO_OPTIONS, optionsOf } from '../contracts/call-options.js';
 import type { ClientError } from '../contracts/client-error.js';
 import { withCode } from '../contracts/cluster-change.js';
-import { KeyPrefix } from '../kv/key-prefix.js';
+import { KeyPrefix, prefixes } from '../kv/key-prefix.js';
 import { type Bytes, type KeyRange, toBytes } from '../kv/key-range.js';
 import type { KeyValue } from '../kv/key-value.js';
 import {
@@ -112,6 +112,7 @@ export class Keyspace {
   constructor(deps: KeyspaceDeps, prefix: Uint8Array) {
     this.deps = deps;
     this.prefix = new KeyPrefix(prefix);
+    prefixes.set(this, prefix);
     this.lease = deps.lease;
     this.election = new Elections(this);
   }

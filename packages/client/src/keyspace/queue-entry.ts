@@ -3,16 +3,17 @@
 // step may be repeated safely, so a broken connection loses none.
 import { checkSignal, known, leaseId, type Names, text } from '../contracts/arguments.js';
 import { abortedError, ClientError } from '../contracts/client-error.js';
+import { prefixes } from '../kv/key-prefix.js';
 import type { LeaseId } from '../kv/kv-requests.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import type { Ops, TxnResultOf } from '../kv/txn-types.js';
 import { type LockLease, LockLeases } from '../leases/lock-leases.js';
 import { ENDED, linkSignals, onAbort } from '../runtime/abort-signals.js';
-import { compareBytes, encodeText } from '../runtime/bytes.js';
+import { binaryText, compareBytes, encodeText, joinBytes } from '../runtime/bytes.js';
 import { after, atMost } from '../runtime/time-limit.js';
-import { sleepInBackground } from '../runtime/timers.js';
-import { recycleSuffix, takeSuffix } from './key-suffixes.js';
+import { KeyTurn } from './key-turn.js';
 import type { Keyspace } from './keyspace.js';
+import { LEAVE_MS, QueueExit, TWICE_IS_ONCE } from './queue-exit.js';
 import { type Ahead, QueueView } from './queue-view.js';
 import { Slots } from './slots.js';
 import { Tenure } from './tenure.js';
@@ -22,8 +23,8 @@ export interface OwnershipOptions {
   /** The TTL of the lease in seconds: how long a crashed owner keeps the lock or leadership. Default 10. */
   readonly ttl?: number | undefined;
   /**
-   * A lease that the caller renews and revokes. Callers that share one still exclude each other. Default: a new lease
-   * that the client manages.
+   * A lease that the caller renews and revokes. A process that restarts with it resumes its place. Callers in one process
+   * may share it; two running processes must not. Default: a new lease that the client manages.
    */
   readonly lease?: LeaseId | undefined;
   /** Ends the wait with `CANCELLED`, and leaves the queue. A lock or leadership that is already held is kept. */
@@ -33,15 +34,9 @@ export interface OwnershipOptions {
 const OWNERSHIP_OPTIONS: Names<OwnershipOptions> = { ttl: true, lease: true, signal: true };
 
 const DEFAULT_TTL = 10;
-/** An aborted wait ends after this time at the latest, also if the cluster cannot be reached to leave the queue. */
-const LEAVE_MS = 500;
-const DELETE_AGAIN_MS = 500;
 
 /** Entries have leases to renew, so without a limit the work to drain a queue would grow with the square of its length. */
 const slots = new Slots(128);
-
-/** Every step of an entry may be repeated: a second time it changes nothing. */
-const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
 
 /** A shorter hold needs no watch. The watch starts at the revision of the acquisition, so it misses nothing. */
 const SHORT_HOLD_MS = 20;
@@ -53,11 +48,13 @@ interface Campaign {
 type Acquire<T> = (entry: QueueEntry, signal: AbortSignal) => Promise<T>;
 
 export class QueueEntry {
-  /** `name/lease`, with a suffix if the lease is the caller's. No other entry has this key. */
+  /** `name/lease`. */
   readonly key: string;
   readonly lease: bigint;
   /** The revision that created the key; greater than that of every earlier owner. */
   createRevision = 0;
+  /** A request of this entry may have created the key, or found it. */
+  mayHaveKey = false;
   request = { raftTerm: 0, repeated: false };
   private readonly keyspace: Keyspace;
   private readonly prefix: string;
@@ -65,24 +62,22 @@ export class QueueEntry {
   private readonly ownLease: LockLease | undefined;
   private readonly tenure: Tenure;
   private readonly view: QueueView;
-  private readonly suffix: string;
-  // set while the entry leaves, and once it has left
-  private left: Promise<void> | undefined = undefined;
+  private readonly turn: KeyTurn | undefined;
+  private readonly exit: QueueExit;
 
   private constructor(keyspace: Keyspace, name: string, lease: bigint | LockLease) {
     this.keyspace = keyspace;
     this.prefix = `${name}/`;
     this.lease = typeof lease === 'bigint' ? lease : lease.id;
     this.ownLease = typeof lease === 'bigint' ? undefined : lease;
-    this.suffix = this.ownLease === undefined ? takeSuffix() : '';
-    this.key = `${this.prefix}${BigInt.asUintN(64, this.lease).toString(16)}${this.suffix}`;
+    this.key = `${this.prefix}${BigInt.asUintN(64, this.lease).toString(16)}`;
     this.tenure = new Tenure(keyspace, this.lease, this.ownLease);
     this.view = QueueView.open(keyspace, this.prefix);
-    this.tenure.onEnd(() => {
-      this.view.close();
-      const leases = LockLeases.of(keyspace.lease);
-      if (leases.closed.aborted) leases.releaseAtClose(() => this.remove());
-    });
+    this.tenure.onEnd(() => this.view.close());
+    const storedKey = joinBytes(prefixes.get(keyspace) as Uint8Array, encodeText(this.key));
+    this.turn = this.ownLease === undefined ? new KeyTurn(binaryText(storedKey)) : undefined;
+    const { ownLease, tenure, turn } = this;
+    this.exit = new QueueExit({ keyspace, place: this, storedKey, ownLease, tenure, turn });
   }
 
   /** Aborted when the place may be lost: the lease or the key is gone, or the client is closed and cannot find out. */
@@ -172,6 +167,7 @@ export class QueueEntry {
   }
 
   private async acquire(campaign: Campaign | undefined, signal: AbortSignal): Promise<QueueEntry> {
+    if (this.turn !== undefined) await this.turn.take(signal);
     let ahead = await (campaign === undefined ? this.joinLock(signal) : this.joinElection(campaign, signal));
     ahead ??= await this.lookAhead(undefined, signal);
     while (ahead.places[0] !== undefined) {
@@ -209,25 +205,42 @@ export class QueueEntry {
     const { succeeded, header, responses } = await this.enter(txn, signal);
     const { count, kvs } = responses[0].result;
     this.createRevision = succeeded ? header.revision : (kvs[0]?.createRevision ?? 0);
-    return succeeded ? this.view.joined(this, count === 0) : undefined;
+    if (succeeded) return this.view.joined(this, count === 0);
+    // The key is that of an earlier process with this lease.
+    if (kvs[0]?.text() !== value) await this.write(value, signal);
+    return undefined;
   }
 
   private async acquireIfFree(signal: AbortSignal): Promise<QueueEntry | undefined> {
     const { key, lease, prefix, ownLease } = this;
-    const txn = { compare: [compare.version({ prefix }, '=', 0)], success: [op.put(key, '', { lease })] };
-    const { succeeded, header } = await this.enter(txn, signal);
+    if (this.turn?.takeIfFree() === false) {
+      this.tenure.end();
+      return undefined;
+    }
+    const txn = {
+      compare: [compare.version({ prefix }, '=', 0)],
+      success: [op.put(key, '', { lease })],
+      failure: [op.get(key)],
+    };
+    const {
+      succeeded,
+      header,
+      responses: [found],
+    } = await this.enter(txn, signal);
     if (succeeded) {
       this.createRevision = header.revision;
       return await this.hold(header.revision, signal);
     }
-    if (this.request.repeated) return await this.resolveFirstAttempt(signal);
+    const hasKey = found?.type === 'range' && found.result.count > 0;
+    if (hasKey || this.request.repeated) return await this.resolveEarlierAttempt(signal);
+    this.mayHaveKey = false;
     this.tenure.end();
     if (ownLease !== undefined) await LockLeases.of(this.keyspace.lease).putBack(ownLease);
     return undefined;
   }
 
-  // The first attempt of a try-lock may have taken the lock, or may still arrive: only the end of its lease stops it.
-  private async resolveFirstAttempt(signal: AbortSignal): Promise<QueueEntry | undefined> {
+  // An earlier request or process may have taken the lock. A request may still arrive: only the end of its lease stops it.
+  private async resolveEarlierAttempt(signal: AbortSignal): Promise<QueueEntry | undefined> {
     const { kvs, header } = await this.keyspace.getAll(this.prefix, {
       sortBy: 'create',
       order: 'ascend',
@@ -238,7 +251,7 @@ export class QueueEntry {
       this.createRevision = kvs[0].createRevision;
       return await this.hold(header.revision, signal);
     }
-    if (this.ownLease === undefined) {
+    if (this.ownLease === undefined && this.request.repeated) {
       const message = `a request for ${this.key} was not answered and may still arrive: revoke its lease`;
       throw new ClientError('UNAVAILABLE', message, { outcome: 'unknown', retryable: true });
     }
@@ -250,6 +263,8 @@ export class QueueEntry {
     txn: TxnSpec<S, F>,
     signal: AbortSignal,
   ): Promise<TxnResultOf<S, F>> {
+    checkSignal(signal);
+    this.mayHaveKey = true;
     const result = await this.keyspace.txn(txn, { retry: 'safe', signal }).catch((error: ClientError) => {
       if (error.code !== 'UNAVAILABLE' || error.outcome !== 'unknown') throw error;
       this.request.repeated = true;
@@ -296,60 +311,24 @@ export class QueueEntry {
   }
 
   /** @throws ClientError NOT_FOUND if the place is lost; nothing was written */
-  async write(value: string): Promise<number> {
+  async write(value: string, signal?: AbortSignal): Promise<number> {
     const { key, lease, createRevision } = this;
     const { succeeded, header } = await this.keyspace.txn(
       { compare: [compare.createRevision(key, '=', createRevision)], success: [op.put(key, value, { lease })] },
-      TWICE_IS_ONCE,
+      { ...TWICE_IS_ONCE, signal },
     );
     if (!succeeded) throw this.gone();
     return header.revision;
   }
 
-  /** Leaves the queue, and revokes the lease if this entry created it. Calls share one attempt, unless that has failed. */
+  /** Calls `work`, and then leaves the queue. Until then, only `leave` or the end of the lease gives the place up. */
+  use<T>(work: () => T): Promise<Awaited<T>> {
+    return this.exit.after(work);
+  }
+
+  /** Leaves the queue, and revokes the lease if this entry created it. */
   leave(): Promise<void> {
-    this.tenure.end();
-    this.left ??= (this.tenure.isLost ? this.removeLost() : this.remove()).catch((error: unknown) => {
-      this.left = undefined;
-      throw error;
-    });
-    return this.left;
-  }
-
-  private async remove(): Promise<void> {
-    const { ownLease } = this;
-    try {
-      await (ownLease === undefined ? this.deleteKey() : LockLeases.of(this.keyspace.lease).revoke(ownLease));
-    } catch (error) {
-      // The lease has already ended.
-      if (!(error instanceof ClientError) || error.code !== 'NOT_FOUND') throw error;
-    }
-  }
-
-  // The key of a lost place may still exist, as in a recovered cluster. Its lease id may be another's there, so that is
-  // not revoked. After any other loss the cluster is probably unreachable, and not worth a long wait.
-  private removeLost(): Promise<void> {
-    const deleted = this.deleteKey().catch(() => {});
-    const reason: ClientError = this.lostSignal.reason;
-    return reason.clusterChange === undefined ? atMost(LEAVE_MS, deleted) : deleted;
-  }
-
-  private async deleteKey(): Promise<void> {
-    const { key, createRevision, ownLease } = this;
-    // The create revision is unknown if the wait ended early.
-    const hasJoined = createRevision > 0;
-    const own = hasJoined ? compare.createRevision(key, '=', createRevision) : compare.lease(key, '=', this.lease);
-    try {
-      const { succeeded } = await this.keyspace.txn({ compare: [own], success: [op.delete(key)] }, TWICE_IS_ONCE);
-      const isSettled = succeeded && hasJoined && !this.request.repeated && !this.tenure.isLost;
-      if (isSettled && ownLease === undefined) recycleSuffix(this.suffix);
-    } catch (error) {
-      // The caller's lease may never end, and until then the key would block the queue.
-      if (ownLease === undefined && (error as ClientError).retryable) {
-        void sleepInBackground(DELETE_AGAIN_MS).then(() => void this.deleteKey().catch(() => {}));
-      }
-      throw error;
-    }
+    return this.exit.leave();
   }
 
   /** While it waits, an entry with its own lease can simply be made again. */

@@ -1,7 +1,6 @@
-// Limits how many callers of one keyspace work on a name at a time; further callers wait here, in order.
+// Limits how many callers of one scope, such as a keyspace, work on a name at a time. Further callers wait in order.
 import { abortedError } from '../contracts/client-error.js';
 import { onAbort } from '../runtime/abort-signals.js';
-import type { Keyspace } from './keyspace.js';
 
 interface Waiter {
   admit(): void;
@@ -22,25 +21,42 @@ export interface Slot {
 
 export class Slots {
   private readonly limit: number;
-  private readonly lines = new WeakMap<Keyspace, Map<string, Line>>();
+  private readonly lines = new WeakMap<object, Map<string, Line>>();
 
   constructor(limit: number) {
     this.limit = limit;
   }
 
   /** The signal must not be aborted yet. @throws ClientError CANCELLED by the signal */
-  async take(keyspace: Keyspace, name: string, signal: AbortSignal | undefined): Promise<Slot> {
-    const byName = this.lines.get(keyspace) ?? new Map<string, Line>();
+  async take(scope: object, name: string, signal: AbortSignal | undefined): Promise<Slot> {
+    const free = this.takeIfFree(scope, name);
+    if (free !== undefined) return free;
+    await waitAmong(this.lineOf(scope, name).waiters, signal);
+    return this.slotIn(scope, name);
+  }
+
+  takeIfFree(scope: object, name: string): Slot | undefined {
+    const line = this.lineOf(scope, name);
+    if (line.taken === this.limit) return undefined;
+    line.taken += 1;
+    return this.slotIn(scope, name);
+  }
+
+  private lineOf(scope: object, name: string): Line {
+    const byName = this.lines.get(scope) ?? new Map<string, Line>();
     const line = byName.get(name) ?? { taken: 0, waiters: new Set() };
-    this.lines.set(keyspace, byName.set(name, line));
-    if (line.taken < this.limit) line.taken += 1;
-    else await waitAmong(line.waiters, signal);
+    this.lines.set(scope, byName.set(name, line));
+    return line;
+  }
+
+  private slotIn(scope: object, name: string): Slot {
+    const line = this.lineOf(scope, name);
     return {
       free: () => {
         const [next] = line.waiters;
         if (next !== undefined) next.admit();
         else if (line.taken > 1) line.taken -= 1;
-        else byName.delete(name);
+        else this.lines.get(scope)?.delete(name);
       },
       rejectWaiters: (error) => {
         for (const waiter of line.waiters) waiter.reject(error);

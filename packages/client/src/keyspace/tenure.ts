@@ -59,7 +59,12 @@ export class Tenure {
 
   /** False if only a keeper or the client was closed: the lease is no longer renewed then, but the key still exists. */
   get isLost(): boolean {
-    return !this.isHeld && this.signal.aborted && (this.signal.reason as ClientError).code !== 'CANCELLED';
+    return !this.isHeld && this.wasLost;
+  }
+
+  /** Like `isLost`, without a look at the clock. */
+  get wasLost(): boolean {
+    return this.signal.aborted && (this.signal.reason as ClientError).code !== 'CANCELLED';
   }
 
   onEnd(cleanup: () => void): void {

@@ -1,7 +1,8 @@
 // Read, change, compare-and-swap, until no other writer was faster. A round is repeated only if its write was certainly
 // not applied, so a change is never applied twice.
 import { callable, checkSignal, known, type Names } from '../contracts/arguments.js';
-import { type ClientError, invalidArgument } from '../contracts/client-error.js';
+import { ClientError, invalidArgument } from '../contracts/client-error.js';
+import { checkNumber } from '../contracts/client-options.js';
 import { type Bytes, toBytes } from '../kv/key-range.js';
 import { KeyValue } from '../kv/key-value.js';
 import { isAborted, linkSignals } from '../runtime/abort-signals.js';
@@ -17,7 +18,9 @@ export interface UpdateOptions {
    * from another that wrote the same value. Default: none, and such an update fails with `outcome: 'unknown'`.
    */
   readonly markerKey?: Bytes | undefined;
-  /** Ends the update. Without it, each request has the client's `timeoutMs`, and conflicts are retried until it wins. */
+  /** After this many conflicts, the update fails with `ABORTED`, and has changed nothing. Default: no limit. */
+  readonly maxAttempts?: number | undefined;
+  /** Ends the update. Without it, each request has the client's `timeoutMs`. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -29,7 +32,7 @@ interface Update extends Pick<Swap, 'key' | 'markerKey'> {
   readonly slot: Slot;
 }
 
-const UPDATE_OPTIONS: Names<UpdateOptions> = { markerKey: true, signal: true };
+const UPDATE_OPTIONS: Names<UpdateOptions> = { markerKey: true, maxAttempts: true, signal: true };
 /** The longest pause after a conflict. */
 const MAX_BACKOFF_MS = 50;
 
@@ -42,7 +45,8 @@ export async function update(
   change: Updater,
   options: UpdateOptions,
 ): Promise<KeyValue | undefined> {
-  const { signal } = known(options, UPDATE_OPTIONS);
+  const { signal, maxAttempts } = known(options, UPDATE_OPTIONS);
+  if (maxAttempts !== undefined) checkNumber('maxAttempts', maxAttempts, 1, Number.MAX_SAFE_INTEGER);
   const key = copy(givenKey, 'key');
   const markerKey = options.markerKey === undefined ? undefined : copy(options.markerKey, 'markerKey');
   if (markerKey !== undefined && compareBytes(key, markerKey) === 0)
@@ -54,6 +58,10 @@ export async function update(
     for (let conflicts = 0; ; conflicts += 1) {
       const result = await round(keyspace, { key, markerKey, change, slot }, signal);
       if (result !== 'conflict') return result;
+      if (conflicts + 1 === maxAttempts) {
+        const text = `another writer changed the key during each of ${maxAttempts} attempts`;
+        throw new ClientError('ABORTED', text, { outcome: 'not-applied', retryable: true });
+      }
       await sleep(Math.random() * Math.min(MAX_BACKOFF_MS, 2 ** conflicts), signal ?? keyspace.clusterSignal);
     }
   } finally {

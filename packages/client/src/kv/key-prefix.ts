@@ -15,6 +15,9 @@ import { wrong } from '../contracts/arguments.js';
 import { joinBytes } from '../runtime/bytes.js';
 import { prefixEnd, type WireRange } from './key-range.js';
 
+/** The prefix of each keyspace, which its public interface does not show. */
+export const prefixes = new WeakMap<object, Uint8Array>();
+
 export class KeyPrefix {
   readonly bytes: Uint8Array;
 

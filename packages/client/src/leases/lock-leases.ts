@@ -2,6 +2,7 @@
 // request nor a former owner can touch the next. While a client takes locks in quick succession, each revocation shares
 // its quorum round with the grant for the next lock. A spare lease is never renewed.
 import { closedError } from '../contracts/client-error.js';
+import type { TxnSpec } from '../kv/txn.js';
 import { atMost } from '../runtime/time-limit.js';
 import type { Leases } from './leases.js';
 
@@ -20,7 +21,8 @@ export interface LockLease {
 const FRESH = 1 / 10;
 const MAX_SPARES = 64;
 const CLOSE_MS = 250;
-const RELEASE_MS = 1000;
+/** How long `close` and `Lock.run` wait for a release. */
+export const RELEASE_MS = 1000;
 /** If a grant is retried, the first lease has no keys and expires. */
 const RETRY = { retry: 'at-least-once' } as const;
 
@@ -31,6 +33,8 @@ export function isFresh({ sinceMs, grantedTtl, history }: LockLease): boolean {
 }
 
 export class LockLeases {
+  /** Sends a transaction on stored keys over a connection of its own, after the client was closed. Never rejects. */
+  readonly sendAfterClose: (txn: TxnSpec) => Promise<void>;
   private readonly leases: Leases;
   private readonly history: () => AbortSignal;
   private readonly closing = new AbortController();
@@ -42,7 +46,8 @@ export class LockLeases {
   // between the last two requests
   private intervalMs = Number.POSITIVE_INFINITY;
 
-  constructor(leases: Leases, history: () => AbortSignal) {
+  constructor(leases: Leases, history: () => AbortSignal, sendAfterClose: LockLeases['sendAfterClose']) {
+    this.sendAfterClose = sendAfterClose;
     this.leases = leases;
     this.history = history;
     instances.set(leases, this);

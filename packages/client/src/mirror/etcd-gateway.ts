@@ -1,5 +1,5 @@
-// An etcd as the destination of a mirror. It reads and writes through etcd's JSON gateway, since etcd does not support
-// our WebSocket protocol. Nothing is retried, except after a token has expired.
+// An etcd as the destination of a mirror. It reads and writes through etcd's JSON gateway.
+// Nothing is retried, except after a token has expired.
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import {
@@ -53,7 +53,10 @@ const TIMEOUT_MS = 5000;
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
 const OK = 200;
 
-/** An etcd as the destination of a mirror: reads and writes through etcd's JSON gateway, without retries. */
+/**
+ * An etcd as the destination of a mirror: reads and writes through etcd's JSON gateway, without retries.
+ * @deprecated Use a `Client`, unless a proxy passes only HTTP/1.1.
+ */
 export class EtcdGateway {
   private readonly deps: EtcdGatewayDeps;
   private readonly base: URL;

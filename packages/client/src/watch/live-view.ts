@@ -1,4 +1,4 @@
-// A copy of a range of keys in memory: read once, followed by a watch, and read again whenever that watch cannot continue.
+// A copy of a range of keys in memory: read once, followed by a watch, and read again whenever that watch is interrupted.
 // It always shows the range as it was at one revision, and ends only when it or its client is closed.
 import { backoffMs } from '@understudy/protocol/internal';
 import { EventEmitter } from 'events';
@@ -38,6 +38,12 @@ export interface LiveViewDeps {
   readonly timeoutMs: number;
 }
 
+interface Reading {
+  readonly entries: Map<string, KeyValue>;
+  readonly revision: number;
+  readonly history: AbortSignal;
+}
+
 const VIEW_OPTIONS: Names<ViewOptions> = { consistency: true, timeoutMs: true, signal: true };
 const PAGE_KEYS = 1000;
 const BACKOFF = { baseMs: 100, maxMs: 2000 };
@@ -70,10 +76,11 @@ export class LiveView extends EventEmitter<LiveViewEvents> implements AsyncDispo
     const { consistency, timeoutMs = deps.timeoutMs, signal } = known(options, VIEW_OPTIONS);
     checkSignal(signal);
     const view = new LiveView(deps, keys, signal);
-    await view.read({ consistency, timeoutMs }).catch((error: unknown) => {
+    const reading = await view.read({ consistency, timeoutMs }).catch((error: unknown) => {
       view.stop.unlink();
       throw error;
     });
+    view.replace(reading);
     const connected = new Promise<void>((resolve) => view.once('connected', resolve));
     view.running = view.run();
     if (consistency !== 'serializable') await atMost(timeoutMs, Promise.race([connected, view.running]));
@@ -118,23 +125,36 @@ export class LiveView extends EventEmitter<LiveViewEvents> implements AsyncDispo
 
   private async run(): Promise<void> {
     const { signal, unlink } = this.stop;
-    for (let failures = 0; !signal.aborted; ) {
+    // where an interrupted watch has stopped; undefined if it cannot resume there
+    let reached: number | undefined;
+    for (let failures = 0; !signal.aborted; failures += 1) {
       try {
-        if (failures > 0) await this.read({});
-        await this.follow();
+        if (failures > 0 && !(await this.canResumeAt(reached))) {
+          reached = undefined;
+          this.replace(await this.read({}));
+        }
+        reached = await this.follow(reached ?? this.shownRevision);
       } catch (error) {
         if (signal.aborted) break;
-        failures = this.lastError === undefined ? 1 : failures + 1;
         this.lastError = error as ClientError;
-        this.setConnected(false);
-        await sleep(backoffMs(failures, BACKOFF, Math.random()), signal);
+        if (this.lastError.code === 'OUT_OF_RANGE') reached = undefined;
       }
+      if (this.isConnected) failures = 0;
+      this.setConnected(false);
+      await sleep(backoffMs(failures, BACKOFF, Math.random()), signal);
     }
     unlink();
     this.setConnected(false);
   }
 
-  private async read(options: ViewOptions): Promise<void> {
+  // A cluster that was bootstrapped again may have the same id and a higher revision. Only its keys give it away.
+  private async canResumeAt(revision: number | undefined): Promise<boolean> {
+    if (revision === undefined || this.history.aborted) return false;
+    const { entries } = await this.read({ revision });
+    return differences(this.entries, entries, revision).length === 0;
+  }
+
+  private async read(options: ViewOptions & ReadFields): Promise<Reading> {
     const { keyspace } = this.deps;
     const entries = new Map<string, KeyValue>();
     let revision = 0;
@@ -147,27 +167,36 @@ export class LiveView extends EventEmitter<LiveViewEvents> implements AsyncDispo
     const paging = { ...options, pageKeys: PAGE_KEYS, signal: this.stop.signal };
     for await (const kv of readPages({ range }, this.keys, paging)) entries.set(binaryText(kv.key), detached(kv));
     history.throwIfAborted();
+    return { entries, revision, history };
+  }
+
+  private replace({ entries, revision, history }: Reading): void {
     const events = differences(this.entries, entries, revision);
     this.entries = entries;
     this.history = history;
     this.show(revision, events);
   }
 
-  private async follow(): Promise<void> {
+  /** Applies the changes after a revision until the watch is interrupted. Resolves with the revision that it has reached. */
+  private async follow(revision: number): Promise<number> {
     const { signal } = this.stop;
     this.history.throwIfAborted();
-    const watcher = this.deps.watch({ startRevision: this.shownRevision + 1, signal }, (is) => this.setConnected(is));
+    const watcher = this.deps.watch({ startRevision: revision + 1, signal }, (isConnected) => {
+      if (isConnected) this.setConnected(true);
+      else void watcher.close();
+    });
     for await (const { events } of watcher.updates()) {
       this.history.throwIfAborted();
       let applied: WatchEvent[] = [];
       for (const [index, event] of events.entries()) {
-        if (signal.aborted) return;
+        if (signal.aborted) break;
         applied.push(this.apply(event));
         if (events[index + 1]?.kv.modRevision === event.kv.modRevision) continue;
         this.show(event.kv.modRevision, applied);
         applied = [];
       }
     }
+    return watcher.nextRevision - 1;
   }
 
   private apply({ type, kv }: WatchEvent): WatchEvent {

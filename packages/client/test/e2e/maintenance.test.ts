@@ -1,19 +1,18 @@
 // Snapshots, hashes, locks, elections and mirrors, against real servers.
 import { createHash } from 'node:crypto';
-import { expectEventually, TestCluster, waitUntil } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Client } from '../../src/index.js';
+import { expectEventually, type TestCluster, waitUntil } from '@understudy/testbed';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Client } from '../../src/index.js';
+import { describeWays, START_MS } from './ways.js';
 
-const START_MS = 180_000;
-
-describe('with one server', { timeout: START_MS }, () => {
+describeWays('with one server', (way) => {
   let cluster: TestCluster;
   let client: Client;
   let other: Client;
   beforeAll(async () => {
-    cluster = await TestCluster.start({ voters: 1 });
-    client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
-    other = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
+    cluster = await way.start({ voters: 1 });
+    client = way.connect({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
+    other = way.connect({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
   }, START_MS);
   afterAll(async () => {
     await Promise.all([client?.close(), other?.close()]);

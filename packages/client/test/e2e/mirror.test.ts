@@ -1,18 +1,17 @@
 // Mirrors between two real clusters, through what breaks on the way.
-import { expectEventually, TestCluster, waitUntil } from '@understudy/testbed';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Client, Mirror, type MirrorOptions, type MirrorProgress, op } from '../../src/index.js';
+import { expectEventually, type TestCluster, waitUntil } from '@understudy/testbed';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { type Client, Mirror, type MirrorOptions, type MirrorProgress, op } from '../../src/index.js';
+import { describeWays, START_MS } from './ways.js';
 
-const START_MS = 180_000;
-
-describe('a mirror', { timeout: START_MS }, () => {
+describeWays('a mirror', (way) => {
   let clusters: TestCluster[];
   let source: Client;
   let destination: Client;
   beforeEach(async () => {
-    clusters = await Promise.all([TestCluster.start({ voters: 1 }), TestCluster.start({ voters: 1 })]);
-    [source, destination] = clusters.map(
-      ({ endpoints }) => new Client({ endpoints }, { timeoutMs: 20_000, backoffMaxMs: 200 }),
+    clusters = await Promise.all([way.start({ voters: 1 }), way.start({ voters: 1 })]);
+    [source, destination] = clusters.map(({ endpoints }) =>
+      way.connect({ endpoints }, { timeoutMs: 20_000, backoffMaxMs: 200 }),
     ) as [Client, Client];
   }, START_MS);
   afterEach(async () => {

@@ -3,19 +3,18 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, lacks, SERVER_BIN, ServerProcess, TestCluster, waitUntil } from '@understudy/testbed';
+import { freePorts, lacks, SERVER_BIN, ServerProcess, type TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Client, type ClientError } from '../../src/index.js';
+import type { Client, ClientError } from '../../src/index.js';
 import { type Certificates, makeCertificates } from './certificates.js';
+import { describeWays, START_MS, type Way } from './ways.js';
 
-const START_MS = 180_000;
-
-describe('users and roles', { timeout: START_MS }, () => {
+describeWays('users and roles', (way) => {
   let cluster: TestCluster;
   let root: Client;
   beforeAll(async () => {
-    cluster = await TestCluster.start({ voters: 1 });
-    root = new Client({ endpoints: cluster.endpoints, auth: { user: 'root', password: 'r1' } });
+    cluster = await way.start({ voters: 1 });
+    root = way.connect({ endpoints: cluster.endpoints, auth: { user: 'root', password: 'r1' } });
   }, START_MS);
   afterAll(async () => {
     await root?.close();
@@ -26,11 +25,13 @@ describe('users and roles', { timeout: START_MS }, () => {
     await root.put('before', '1');
     await root.auth.userAdd('root', { password: 'r1' });
     await root.auth.userGrantRole('root', 'root');
-    expect((await root.auth.status()).enabled).toBe(false);
+    await expect(root.auth.logIn('root', 'r1')).rejects.toThrow('not enabled');
+    // etcd 3.4 does not have this call.
+    if (way.kind !== 'etcd') expect((await root.auth.status()).enabled).toBe(false);
     await root.auth.enable();
     // The same connection, opened when no token was needed.
     await root.put('after', '2');
-    expect((await root.auth.status()).enabled).toBe(true);
+    if (way.kind !== 'etcd') expect((await root.auth.status()).enabled).toBe(true);
     expect((await root.auth.userGet('root')).roles).toEqual(['root']);
   });
 
@@ -40,7 +41,7 @@ describe('users and roles', { timeout: START_MS }, () => {
     await root.auth.roleGrantPermission('own', 'read', 'before');
     await root.auth.userAdd('alice', { password: 'a1' });
     await root.auth.userGrantRole('alice', 'own');
-    const alice = new Client({ endpoints: cluster.endpoints, auth: { user: 'alice', password: 'a1' } });
+    const alice = way.connect({ endpoints: cluster.endpoints, auth: { user: 'alice', password: 'a1' } });
     await alice.put('own/x', '1');
     expect((await alice.get('before')).kv?.text()).toBe('1');
     await expect(alice.put('before', '2')).rejects.toMatchObject({
@@ -64,26 +65,50 @@ describe('users and roles', { timeout: START_MS }, () => {
     await root.auth.userGrantRole('bob', 'root');
     let password = 'old';
     const credentials = async () => ({ user: 'bob', password });
-    await using bob = new Client({ endpoints: cluster.endpoints, credentials }, { timeoutMs: 60_000 });
+    await using bob = way.connect({ endpoints: cluster.endpoints, credentials }, { timeoutMs: 60_000 });
     const watcher = bob.watch('rotated');
     const [lock] = await Promise.all([bob.lock('l', { ttl: 600 }), watcher.started]);
     const next = bob.lock('l', { ttl: 600 });
     await waitUntil('the second caller waits', async () => (await root.getAll('l/')).count === 2);
-    await Promise.all([once(bob.connections, 'failed'), root.auth.userChangePassword('bob', 'new')]);
+    const failed = once(bob.connections, 'failed');
+    await root.auth.userChangePassword('bob', 'new');
+    // etcd does not end the watches of a user whose token has become invalid, so only a call finds that out.
+    const read = way.kind === 'etcd' && bob.get('rotated');
+    await failed;
     password = 'new';
+    await read;
     await root.put('rotated', 'yes');
     expect((await watcher.updates().next()).value?.events[0]?.kv.text()).toBe('yes');
     await bob.lease.keepAliveOnce(lock.lease);
     expect(lock.held()).toBe(true);
-    await Promise.all([lock.release(), next, bob.ladder.picture()]);
+    await Promise.all([lock.release(), next, way.kind === 'understudy' && bob.ladder.picture()]);
+  });
+
+  it('calls, watches and locks go on when credentials() names a new user, and the old one loses its role', async () => {
+    for (const name of ['blue', 'green']) {
+      await root.auth.userAdd(name, { password: 'p' });
+      await root.auth.userGrantRole(name, 'root');
+    }
+    let user = 'blue';
+    await using app = way.connect({ endpoints: cluster.endpoints, credentials: () => ({ user, password: 'p' }) });
+    const watcher = app.watch('colour');
+    const [lock] = await Promise.all([app.lock('colours', { ttl: 600 }), watcher.started]);
+    user = 'green';
+    await root.auth.userRevokeRole('blue', 'root');
+    await app.put('colour', user);
+    expect((await watcher.updates().next()).value?.events[0]?.kv.text()).toBe(user);
+    expect(lock.held()).toBe(true);
+    await root.auth.userRevokeRole('green', 'root');
+    await expect(app.get('colour')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    await expect(app.watch('colour').started).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
   });
 
   it('a password change invalidates the old login, and calls without a user are refused', async () => {
     await root.auth.userChangePassword('alice', 'a2');
-    const old = new Client({ endpoints: cluster.endpoints, auth: { user: 'alice', password: 'a1' } });
+    const old = way.connect({ endpoints: cluster.endpoints, auth: { user: 'alice', password: 'a1' } });
     await expect(old.get('before')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     await old.close();
-    const nobody = new Client({ endpoints: cluster.endpoints });
+    const nobody = way.connect({ endpoints: cluster.endpoints });
     const refused = await nobody.get('before').catch((error: ClientError) => error);
     expect(refused).toMatchObject({ message: 'etcdserver: user name is empty', outcome: 'not-applied' });
     await nobody.close();
@@ -91,7 +116,9 @@ describe('users and roles', { timeout: START_MS }, () => {
   });
 });
 
-describe.skipIf(lacks('openssl'))('TLS', { timeout: START_MS }, () => {
+describe.skipIf(lacks('openssl'))('TLS', () => describeWays('with client certificates', testTls));
+
+function testTls(way: Way): void {
   let directory: string;
   let files: Certificates;
   let server: ServerProcess;
@@ -101,8 +128,9 @@ describe.skipIf(lacks('openssl'))('TLS', { timeout: START_MS }, () => {
     files = makeCertificates(directory, 'alice');
     const [client, peer] = await freePorts(2);
     endpoint = `https://127.0.0.1:${client}`;
-    server = new ServerProcess(process.execPath, [
-      SERVER_BIN,
+    const [program = '', ...script] = way.kind === 'etcd' ? ['etcd'] : [process.execPath, SERVER_BIN];
+    server = new ServerProcess(program, [
+      ...script,
       '--name=n1',
       `--data-dir=${join(directory, 'data')}`,
       `--listen-client-urls=${endpoint}`,
@@ -116,7 +144,7 @@ describe.skipIf(lacks('openssl'))('TLS', { timeout: START_MS }, () => {
       '--client-cert-auth',
     ]);
     server.start();
-    const client1 = new Client({ endpoints: [endpoint], tls: tls() });
+    const client1 = way.connect({ endpoints: [endpoint], tls: tls() });
     await waitUntil(
       'the server answers over TLS',
       async () => {
@@ -138,7 +166,7 @@ describe.skipIf(lacks('openssl'))('TLS', { timeout: START_MS }, () => {
   }
 
   it('a client with the CA and a certificate reads, writes and watches', async () => {
-    await using client = new Client({ endpoints: [endpoint], tls: tls() });
+    await using client = way.connect({ endpoints: [endpoint], tls: tls() });
     const watcher = client.watch('a');
     await watcher.started;
     await client.put('a', '2');
@@ -153,9 +181,9 @@ describe.skipIf(lacks('openssl'))('TLS', { timeout: START_MS }, () => {
     ['that does not know the authority', () => ({ ...tls(), ca: undefined as unknown as Buffer })],
     ['that wants another name in it', () => ({ ...tls(), servername: 'elsewhere.example' })],
   ])('a client %s gets no answer, and is told why', async (_title, options) => {
-    await using client = new Client({ endpoints: [endpoint], tls: options() }, { timeoutMs: 1500 });
+    await using client = way.connect({ endpoints: [endpoint], tls: options() }, { timeoutMs: 1500 });
     const error = await client.get('a').catch((caught: ClientError) => caught);
     expect(error).toMatchObject({ code: 'DEADLINE_EXCEEDED', outcome: 'not-applied' });
     expect((error as ClientError).message).toMatch(/certificate|altname|alert|socket|closed|reset/i);
   });
-});
+}

@@ -1,0 +1,139 @@
+// How an entry gives up its place: on request, after its callback, or when its client is closed. It never removes the key
+// under a running callback by itself, and never a key that a later entry has taken over.
+import { ClientError } from '../contracts/client-error.js';
+import type { Bytes } from '../kv/key-range.js';
+import { compare, op, type TxnSpec } from '../kv/txn.js';
+import { type LockLease, LockLeases, RELEASE_MS } from '../leases/lock-leases.js';
+import { atMost } from '../runtime/time-limit.js';
+import { sleepInBackground } from '../runtime/timers.js';
+import type { KeyTurn } from './key-turn.js';
+import type { Keyspace } from './keyspace.js';
+import type { Tenure } from './tenure.js';
+
+/** An aborted wait ends after this time at the latest, also if the cluster cannot be reached to leave the queue. */
+export const LEAVE_MS = 500;
+const DELETE_AGAIN_MS = 500;
+
+/** Every step of an entry may be repeated: a second time it changes nothing. */
+export const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
+
+interface QueueExitDeps {
+  readonly keyspace: Keyspace;
+  readonly place: {
+    readonly key: string;
+    /** 0 if it is not known. */
+    readonly createRevision: number;
+    readonly mayHaveKey: boolean;
+  };
+  /** The key with the prefix of its keyspace. */
+  readonly storedKey: Uint8Array;
+  /** An entry has either a lease of its own, or a turn at the key of its caller's lease. */
+  readonly ownLease: LockLease | undefined;
+  readonly turn: KeyTurn | undefined;
+  readonly tenure: Tenure;
+}
+
+export class QueueExit {
+  private readonly deps: QueueExitDeps;
+  private readonly leases: LockLeases;
+  // settles when the callback has ended and its lock is released
+  private inUse: Promise<void> | undefined = undefined;
+  // set while the entry leaves, and once it has left
+  private left: Promise<void> | undefined = undefined;
+
+  constructor(deps: QueueExitDeps) {
+    this.deps = deps;
+    this.leases = LockLeases.of(deps.keyspace.lease);
+    deps.tenure.onEnd(() => {
+      if (this.leases.closed.aborted) this.leases.releaseAtClose(() => this.inUse ?? this.remove());
+      // The next caller may resume a place that is lost, since its handle need not ever be released.
+      else if (this.inUse === undefined && this.left === undefined && !this.isJoining) deps.turn?.pass();
+    });
+  }
+
+  private get isJoining(): boolean {
+    return this.deps.place.mayHaveKey && this.deps.place.createRevision === 0;
+  }
+
+  /** Leaves when `work` has settled. A slow release continues in the background. */
+  async after<T>(work: () => T): Promise<Awaited<T>> {
+    let done = (): void => {};
+    this.inUse = new Promise((resolve) => {
+      done = resolve;
+    });
+    try {
+      return await work();
+    } finally {
+      await atMost(RELEASE_MS, this.leave());
+      done();
+    }
+  }
+
+  /** Calls share one attempt, unless that has failed. */
+  leave(): Promise<void> {
+    const { tenure } = this.deps;
+    this.left ??= (tenure.wasLost ? this.removeLost() : this.remove()).catch((error: unknown) => {
+      this.left = undefined;
+      throw error;
+    });
+    tenure.end();
+    return this.left;
+  }
+
+  private async remove(): Promise<void> {
+    const { ownLease } = this.deps;
+    try {
+      await (ownLease === undefined || this.hasOutlivedClient ? this.deleteKey() : this.leases.revoke(ownLease));
+    } catch (error) {
+      // The lease has already ended.
+      if (!(error instanceof ClientError) || error.code !== 'NOT_FOUND') throw error;
+    }
+  }
+
+  private get hasOutlivedClient(): boolean {
+    return this.inUse !== undefined && this.leases.closed.aborted;
+  }
+
+  // The key of a lost place may still exist, as in a recovered cluster. Its lease id may be another's there, so that is
+  // not revoked. After any other loss the cluster is probably unreachable, and not worth a long wait.
+  private removeLost(): Promise<void> {
+    const deleted = this.deleteKey().catch(() => {});
+    const reason: ClientError = this.deps.tenure.signal.reason;
+    return reason.clusterChange === undefined ? atMost(LEAVE_MS, deleted) : deleted;
+  }
+
+  private async deleteKey(): Promise<void> {
+    const { place, turn } = this.deps;
+    try {
+      if (place.mayHaveKey && turn?.takeIfFree() !== false) await this.sendDeletion();
+      turn?.pass();
+    } catch (error) {
+      // The caller's lease may never end, and until then the key would block the queue.
+      if (turn !== undefined && (error as ClientError).retryable) {
+        void sleepInBackground(DELETE_AGAIN_MS).then(() => void this.deleteKey().catch(() => {}));
+      } else turn?.pass();
+      throw error;
+    }
+  }
+
+  private async sendDeletion(): Promise<void> {
+    const { keyspace, place, storedKey } = this.deps;
+    if (this.hasOutlivedClient) return await this.leases.sendAfterClose(deletion(storedKey, place.createRevision));
+    // A client that is closing sends only one more request.
+    if (this.isJoining && this.leases.closed.aborted) await keyspace.delete(place.key);
+    else await keyspace.txn(deletion(place.key, place.createRevision || (await this.findRevision())), TWICE_IS_ONCE);
+  }
+
+  // The branch that deletes nothing makes this a write, which the log puts behind a request to join that is in flight.
+  private async findRevision(): Promise<number> {
+    const { key } = this.deps.place;
+    const [found] = (await this.deps.keyspace.txn({ ...deletion(key, 0), failure: [op.get(key)] }, TWICE_IS_ONCE))
+      .responses;
+    return found?.type === 'range' ? (found.result.kvs[0]?.createRevision ?? 0) : 0;
+  }
+}
+
+/** If it arrives late, it does no harm to a later key of the same name. */
+function deletion(key: Bytes, createRevision: number): TxnSpec {
+  return { compare: [compare.createRevision(key, '=', createRevision)], success: [op.delete(key)] };
+}
