@@ -1,7 +1,7 @@
 // The flags that every command takes, and the client and printer that follow from them. For a flag that is not given,
 // the environment is read: UNDERSTUDYCTL_<FLAG>, then ETCDCTL_<FLAG>, so that a shell set up for etcdctl works
 // unchanged.
-import { Client, type ClientOptions, type Credentials, EtcdGateway, type TlsOptions } from '@understudy/client';
+import { Client, type ClientOptions, type Credentials, type TlsOptions } from '@understudy/client';
 import { parseLongDuration } from '@understudy/membership';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import { type Command, Option } from 'commander';
@@ -226,11 +226,6 @@ export function clientFor(
       ...options,
     },
   );
-}
-
-/** A client for an etcd server, limited to what works without gRPC. */
-export function gatewayFor(flags: GlobalFlags, endpoint: string): EtcdGateway {
-  return new EtcdGateway({ endpoint, ...proofFor(flags) }, { timeoutMs: flags.commandTimeoutMs });
 }
 
 /** The client's own certificate, and the authorities that it trusts. */

@@ -1,8 +1,8 @@
 // The member that an argument means: by its id in hexadecimal, or by its name.
 import { type Client, ClientError } from '@understudy/client';
 import { LadderService, type Member } from '@understudy/protocol';
+import { parseHexId } from '@understudy/protocol/internal';
 import { badArgs } from './exit-code.js';
-import { saturate } from './number-argument.js';
 import { hexId } from './output/byte-text.js';
 import { standbysNamed } from './standby-argument.js';
 
@@ -14,8 +14,8 @@ export function memberWord(words: readonly string[]): string {
 }
 
 /**
- * An id counts before a name. An id that no member has is returned, for the server to refuse in etcd's words; one beyond
- * 2^53 saturates. `standbyAdvice` ends the message if the name is that of a standby.
+ * An id counts before a name. An id that no member has is returned, for the server to refuse in etcd's words.
+ * `standbyAdvice` ends the message if the name is that of a standby.
  * @throws CtlError if no member has this name, or several have
  */
 export async function memberIdOf(
@@ -23,7 +23,7 @@ export async function memberIdOf(
   word: string,
   standbyAdvice = 'see "understudyctl standby list"',
 ): Promise<number> {
-  const id = parseMemberId(word);
+  const id = parseHexId(word);
   // As this tool prints it: scripts need no further call.
   if (id !== undefined && word.length === 16) return id;
   const { members: listed } = await client.cluster.memberList();
@@ -58,11 +58,6 @@ export function ignoreUnimplemented(error: unknown): undefined {
 
 export function idAndUrl({ id, peerUrls }: Member): string {
   return `${hexId(id)} at ${peerUrls[0]}`;
-}
-
-/** Undefined if the word cannot be an id. */
-export function parseMemberId(word: string): number | undefined {
-  return /^[0-9a-f]{1,16}$/i.test(word) ? saturate(BigInt(`0x${word}`)) : undefined;
 }
 
 function unknownName(word: string, members: readonly Member[]): string {

@@ -2,11 +2,12 @@
 // reports whether the two are equal.
 import { access, constants, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { type Client, Mirror, type MirrorDestination, type MirrorProgress } from '@understudy/client';
+import { type Client, Mirror, type MirrorProgress } from '@understudy/client';
+import { withJsonIds } from '@understudy/protocol/internal';
 import type { Command } from 'commander';
 import { endpointUrl } from '../client-endpoints.js';
 import { badArgs, CtlError, describeError, ExitCode } from '../exit-code.js';
-import { clientFor, type GlobalFlags, gatewayFor } from '../global-flags.js';
+import { clientFor, type GlobalFlags } from '../global-flags.js';
 import { lineWriter } from '../io.js';
 import { integerFlag } from '../number-argument.js';
 import { quoted } from '../output/byte-text.js';
@@ -61,10 +62,7 @@ export function addMirrorCommand(program: Command, context: RunContext): void {
       context,
       command,
       async ({ client, flags: global }) => {
-        const target = await openDestination(
-          destinationFlags(global, flags),
-          endpointUrl(destination, wantsTls(flags)),
-        );
+        const target = clientFor(destinationFlags(global, flags), [endpointUrl(destination, wantsTls(flags))]);
         try {
           await mirror(context, client, target, flags);
         } finally {
@@ -74,18 +72,6 @@ export function addMirrorCommand(program: Command, context: RunContext): void {
       { keepOpen: true, hasSecondClient: true },
     );
   });
-}
-
-/** Uses the native protocol for Understudy, and the JSON gateway for etcd. */
-async function openDestination(
-  flags: GlobalFlags,
-  endpoint: string,
-): Promise<MirrorDestination & { close(): Promise<void> }> {
-  const gateway = gatewayFor(flags, endpoint);
-  // An unreachable endpoint may be an Understudy server: the client reports the error, or waits for it.
-  if (await gateway.isEtcd().catch(() => false)) return gateway;
-  await gateway.close();
-  return clientFor(flags, [endpoint]);
 }
 
 function wantsTls({ destCacert, destCert, destInsecureTransport }: MirrorFlags): boolean {
@@ -104,12 +90,7 @@ function destinationFlags(global: GlobalFlags, flags: MirrorFlags): GlobalFlags 
   };
 }
 
-async function mirror(
-  context: RunContext,
-  source: Client,
-  destination: MirrorDestination,
-  flags: MirrorFlags,
-): Promise<void> {
+async function mirror(context: RunContext, source: Client, destination: Client, flags: MirrorFlags): Promise<void> {
   const { io } = context;
   const line = lineWriter(io.stdout);
   const errorLine = lineWriter(io.stderr);
@@ -118,7 +99,7 @@ async function mirror(
   const given = flags.destPrefix as string | boolean | undefined;
   const destinationPrefix = given === false ? '' : typeof given === 'string' ? given : prefix;
   const cluster = (await source.cluster.memberList()).header?.clusterId ?? 0;
-  const name = JSON.stringify({ cluster, prefix, destinationPrefix });
+  const name = JSON.stringify(withJsonIds({ cluster, prefix, destinationPrefix }));
   const kept = stateFile === undefined ? undefined : await readState(stateFile, name);
   const afterRevision = flags.rev > 0 ? flags.rev - 1 : kept;
   let written = 0;

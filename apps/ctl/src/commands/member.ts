@@ -114,7 +114,7 @@ function addAdd(group: Command, context: RunContext): void {
       const answer = isEtcds(flags)
         ? await client.call(methods.memberAdd, { name, peerUrls, isLearner: role === AddedRole.LEARNER })
         : await addByLadder({ client }, { name, peerUrls, role, promote: flags.promote ?? '', zone: flags.zone ?? '' });
-      printer.memberAdd(name, answer, newcomer.clientUrls, shared.items);
+      printer.memberAdd(name, answer, { ...newcomer, flags: shared.items, isEtcd: client.serverKind === 'etcd' });
       warn(context, [...taken, ...startNotes(newcomer, answer), ...withheldNotes(name, shared)]);
       warn(context, await sizeNotes(client, answer));
     });

@@ -1,11 +1,12 @@
 // move-leader: transfers leadership to another voter. Only the leader can do that, so the command looks for it.
 import type { Client } from '@understudy/client';
 import { MaintenanceService } from '@understudy/protocol';
+import { parseHexId } from '@understudy/protocol/internal';
 import type { Command } from 'commander';
 import { memberEndpoints } from '../client-endpoints.js';
 import { completeWith } from '../completed-arguments.js';
 import { badArgs } from '../exit-code.js';
-import { memberIdOf, parseMemberId } from '../member-argument.js';
+import { memberIdOf } from '../member-argument.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 
 interface Asked {
@@ -24,7 +25,7 @@ export function addMoveLeaderCommand(program: Command, context: RunContext): voi
     if (word === undefined || words.length > 1) throw badArgs('move-leader command needs 1 argument');
     await withClient(context, command, async (scope) => {
       const targetId = await memberIdOf(scope.client, word);
-      const { endpoint, id } = await findLeader(scope, parseMemberId(word) !== targetId);
+      const { endpoint, id } = await findLeader(scope, parseHexId(word) !== targetId);
       const answer = await scope.client.call(MaintenanceService.methods.moveLeader, { targetId }, { endpoint });
       scope.printer.moveLeader(id, targetId, answer);
     });

@@ -10,13 +10,12 @@ import {
   etcdErrorName,
   LadderService,
   MaintenanceService,
-  Member,
   type MethodDescriptor,
   type RpcError,
   StatusCode,
-  StatusResponse,
+  type StatusResponse,
 } from '@understudy/protocol';
-import { GrpcChannel, type GrpcStream, logIn, readFields, unavailable } from '@understudy/protocol/internal';
+import { GrpcChannel, type GrpcStream, logIn, unavailable } from '@understudy/protocol/internal';
 
 export interface EtcdAccess {
   readonly tls: TlsOptions;
@@ -83,17 +82,15 @@ export class EtcdMember {
   }
 
   async status(): Promise<MemberStatus> {
-    const bytes = await this.#callAsUser(status, {});
-    const answer = StatusResponse.decode(bytes);
-    return { ...answer, clusterId: clusterIdIn(bytes), revision: answer.header?.revision ?? 0 };
+    const answer = await this.call(status, {});
+    if (!answer.header?.clusterId) throw unavailable('its status has no cluster ID');
+    return { ...answer, clusterId: answer.header.clusterId.toString(16), revision: answer.header.revision };
   }
 
-  /** The name of the member that answers. Decoded ids keep only 53 of their 64 bits, so the raw ones are compared. */
+  /** The name of the member that answers. */
   async name(): Promise<string | undefined> {
-    const response = await this.#callAsUser(ClusterService.methods.memberList, { linearizable: false });
-    const [ownId] = field(field(response, 1)[0], 2);
-    const own = field(response, 2).find((member) => field(member, 1)[0] === ownId);
-    return own instanceof Uint8Array ? Member.decode(own).name : undefined;
+    const { header, members } = await this.call(ClusterService.methods.memberList, { linearizable: false });
+    return members.find(({ id }) => id === header?.memberId)?.name;
   }
 
   /** The call goes through etcd's log: after it, this member has applied every write that was acknowledged before. */
@@ -141,17 +138,4 @@ export class EtcdMember {
       return send();
     }
   }
-}
-
-/** Reads all 64 bits of `header.cluster_id`; a decoded header keeps only 53. */
-function clusterIdIn(response: Uint8Array): string {
-  const [id] = field(field(response, 1)[0], 1);
-  if (typeof id !== 'bigint') throw unavailable('its status has no cluster ID');
-  return BigInt.asUintN(64, id).toString(16);
-}
-
-/** The values of the field with this number; none if `message` is not one. */
-function field(message: bigint | Uint8Array | undefined, wanted: number): (bigint | Uint8Array)[] {
-  if (!(message instanceof Uint8Array)) return [];
-  return [...readFields(message)].filter(([number]) => number === wanted).map(([, value]) => value);
 }

@@ -228,7 +228,11 @@ export async function migrationStatusOf(client: Client): Promise<MigrationStatus
     return await client.call(methods.status, {});
   } catch (error) {
     if (!(error instanceof ClientError) || error.code !== 'UNIMPLEMENTED') throw error;
-    throw new CtlError(ExitCode.badFeature, `${error.endpoint} runs a release that cannot migrate from a running etcd`);
+    const reason =
+      client.serverKind === 'etcd'
+        ? 'is an etcd; --endpoints must name the Understudy cluster'
+        : 'runs a release that cannot migrate from a running etcd';
+    throw new CtlError(ExitCode.badFeature, `${error.endpoint} ${reason}`);
   }
 }
 

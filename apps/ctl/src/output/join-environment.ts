@@ -15,6 +15,8 @@ export interface Newcomer {
   readonly clientUrls?: readonly string[];
   /** The flags that it shares with the other machines. */
   readonly flags?: readonly PolicyField[];
+  /** It runs etcd, and gets only etcdctl's four lines. */
+  readonly isEtcd?: boolean;
 }
 
 /**
@@ -22,7 +24,7 @@ export interface Newcomer {
  * that it advertises, and publishes the client URLs that other machines can use.
  */
 export function joinEnvironment(
-  { name, clientUrls = [], flags = [] }: Newcomer,
+  { name, clientUrls = [], flags = [], isEtcd }: Newcomer,
   { member, members }: MemberAddResponse,
 ): string[] {
   const own = member?.peerUrls ?? [];
@@ -36,15 +38,23 @@ export function joinEnvironment(
     ...others.flatMap((other) => other.peerUrls.map((url) => `${label(other)}=${url}`)),
   ];
   const served = clientUrls.length > 0 ? clientUrls : own.slice(0, 1).map((url) => likelyClientUrl(url, others));
-  return Object.entries({
+  const identity = {
     NAME: name,
     INITIAL_CLUSTER: cluster.join(','),
     INITIAL_ADVERTISE_PEER_URLS: own.join(','),
     INITIAL_CLUSTER_STATE: 'existing',
+  };
+  if (isEtcd) return assignments('ETCD', identity);
+  return assignments('UNDERSTUDY', {
+    ...identity,
     LISTEN_CLIENT_URLS: [...new Set(served.flatMap(listenedFor))].join(','),
     ...(clientUrls.length > 0 ? { ADVERTISE_CLIENT_URLS: clientUrls.join(',') } : {}),
     ...Object.fromEntries(flags.map((flag) => [flag.name.toUpperCase().replace(/\W/g, '_'), visible(flag.value)])),
-  }).map(([variable, value]) => `UNDERSTUDY_${variable}=${shellWord(value)}`);
+  });
+}
+
+function assignments(prefix: string, variables: Readonly<Record<string, string>>): string[] {
+  return Object.entries(variables).map(([variable, value]) => `${prefix}_${variable}=${shellWord(value)}`);
 }
 
 /** On the host of the peer URL, with TLS if a member serves its clients with it. */

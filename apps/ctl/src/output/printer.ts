@@ -15,7 +15,6 @@ import type {
   MemberRemoveResponse,
   MemberUpdateResponse,
   MoveLeaderResponse,
-  PolicyField,
   PutResponse,
   RangeRequest,
   RangeResponse,
@@ -24,6 +23,7 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '@understudy/protocol';
+import type { Newcomer } from './join-environment.js';
 
 import type { PlainAnswer } from './plain-answer.js';
 import type { Report } from './report.js';
@@ -78,12 +78,7 @@ export interface Printer {
   leaseKeepAlive(answer: LeaseKeepAliveResponse): void;
   leaseTimeToLive(answer: LeaseTimeToLiveResponse, withKeys: boolean): void;
   leases(answer: LeaseLeasesResponse): void;
-  memberAdd(
-    name: string,
-    answer: MemberAddResponse,
-    clientUrls?: readonly string[],
-    flags?: readonly PolicyField[],
-  ): void;
+  memberAdd(name: string, answer: MemberAddResponse, newcomer?: Omit<Newcomer, 'name'>): void;
   memberRemove(id: number, answer: MemberRemoveResponse): void;
   memberUpdate(id: number, answer: MemberUpdateResponse): void;
   memberPromote(id: number, answer: MemberPromoteResponse): void;

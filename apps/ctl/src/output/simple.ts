@@ -74,10 +74,10 @@ export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: Si
       line(`found ${answer.leases.length} leases`);
       for (const lease of answer.leases) line(leaseHex(lease.id));
     },
-    memberAdd(name, answer, clientUrls = [], flags = []) {
+    memberAdd(name, answer, newcomer) {
       member(answer.member?.id ?? 0, 'added to', answer.header);
       line('');
-      for (const setting of joinEnvironment({ name, clientUrls, flags }, answer)) line(setting);
+      for (const setting of joinEnvironment({ ...newcomer, name }, answer)) line(setting);
     },
     memberRemove: (id, answer) => member(id, 'removed from', answer.header),
     memberUpdate: (id, answer) => member(id, 'updated in', answer.header),
