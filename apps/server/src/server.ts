@@ -140,6 +140,10 @@ export class Server {
     return this.#attachments.some(({ replicas }) => replicas?.isStopping);
   }
 
+  async whyAwaitSuccessor(): Promise<string | null> {
+    return (await this.#attachments.find((each) => each.whyAwaitSuccessor)?.whyAwaitSuccessor?.()) ?? null;
+  }
+
   async beforeStop(): Promise<void> {
     for (const each of this.#attachments) await each.beforeStop?.(() => this.readiness.gate.whyNoVoterMayStop());
   }

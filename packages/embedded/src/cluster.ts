@@ -55,6 +55,8 @@ export interface LeaveOptions {
 }
 
 export interface RecoverOptions {
+  /** If the cluster of this copy waits beside another, it gives up all its data and joins that one. Default false. */
+  readonly yield?: boolean | undefined;
   /** Withdraws the request, and ends the wait with its reason. Without it, the call fails after `goneAfterMs` plus 60 s. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -162,23 +164,31 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * While this call waits, the copies may start a new generation, which may lose data. If the cluster of this copy waits
-   * beside another that takes precedence, it gives up its data and joins that one. Resolves when this copy is ready.
+   * beside another that takes precedence, the call is refused unless it has `yield`. Resolves when this copy is ready.
    *
    * @throws ClusterError `unavailable`, which says what is missing, or `stopped`; or the reason of the signal
    */
   async recover(options: RecoverOptions = {}): Promise<void> {
-    checkSignal(checkOptions('recover', options, ['signal']).signal);
-    const signal = options.signal ?? AbortSignal.timeout(this.#recoverMs);
-    signal.throwIfAborted();
-    const withdraw = this.#link.requestRecovery();
+    checkSignal(checkOptions('recover', options, ['signal', 'yield']).signal);
+    checkType('yield', options.yield, 'boolean');
+    options.signal?.throwIfAborted();
+    const wait = linkTo(options.signal ?? AbortSignal.timeout(this.#recoverMs));
+    const { signal } = wait;
+    let refusal: ClusterError | undefined;
+    const refuse = (reason: string): void => {
+      refusal = new ClusterError('unavailable', `recover() has changed nothing: ${reason}`);
+      wait.abort();
+    };
+    const withdraw = this.#link.requestRecovery({ mayYield: options.yield ?? false, refuse });
     try {
       // `ready` may be from before the failure.
       do await this.whenReady({ signal });
       while (!(await this.#hasMajority(signal)));
     } catch (error) {
-      throw options.signal?.aborted ? error : this.#explain('the cluster has not recovered', error);
+      throw refusal ?? (options.signal?.aborted ? error : this.#explain('the cluster has not recovered', error));
     } finally {
       withdraw();
+      wait.unlink();
     }
   }
 
@@ -257,8 +267,10 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Lets running jobs finish. Then aborts the signals of all callbacks, waits up to 5 s for them, frees the locks, and ends
-   * the member. Without `dir`, the member first hands its vote and data over. Afterwards nothing of this package keeps the
+   * Lets running jobs finish. Then aborts the signals of all callbacks, waits up to 5 s for them, and ends the member. The lock
+   * of a callback that still runs is kept until its TTL is over.
+   *
+   * Without `dir`, the member first hands its vote and data over. Afterwards nothing of this package keeps the
    * process alive.
    */
   leave(options: LeaveOptions = {}): Promise<void> {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { serverLogger } from '../src/member/server-logger.js';
 
 it.each([
-  [{ code: 'last-voter' }, ['info']],
+  [{ code: 'last-voter' }, ['warn']],
   [{ code: 'not-registered' }, ['info']],
   [{ httpStatus: 503 }, ['info']],
   [{ refusal: 'removed' }, ['info']],

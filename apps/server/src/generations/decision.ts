@@ -50,6 +50,8 @@ export interface Stalled {
   /** It can never have a leader again. */
   readonly isLost?: boolean;
   readonly nominee?: string;
+  /** It would yield if an app asked for that. */
+  readonly needsRequest?: boolean;
 }
 
 /** Refuse writes and lease renewals, and probe again. */

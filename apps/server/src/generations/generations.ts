@@ -22,8 +22,10 @@ import {
   type State,
   warningIn,
   whyNotReady,
+  whyOnlyYieldHelps,
 } from './state.js';
 import { type Effect, type Occurrence, step } from './step.js';
+import { Successors } from './successors.js';
 
 const TICK_MS = { serving: 500, starting: 50 } as const;
 
@@ -33,6 +35,7 @@ export class Generations implements Attachment, Check {
   readonly #config: Config;
   readonly #options: GenerationOptions;
   readonly #contact = new LeaderContact();
+  readonly #successors = new Successors();
   #state: State;
   /** What the present mode is being closed for. */
   #change: Renewal | Yield | null = null;
@@ -114,6 +117,7 @@ export class Generations implements Attachment, Check {
       position: mode && positionOf(mode, this.#contact.has(mode)),
       leases: this.#options.leases(),
       isRequested: this.#options.isRequested(),
+      mayYield: this.#options.mayYield?.(),
     };
   }
 
@@ -144,6 +148,11 @@ export class Generations implements Attachment, Check {
     const mode = this.#mode;
     if (mode !== null) void this.#contact.refresh(mode);
     const moment = this.#moment();
+    const standbys = mode?.kind === 'peer' ? mode.member.state.standbys.list() : [];
+    this.#successors.noteJoined([
+      ...(moment.position?.memberUrls ?? []),
+      ...standbys.flatMap(({ peerUrls }) => peerUrls),
+    ]);
     this.#step({ kind: 'tick' }, moment);
     return isProbeDue(this.#state, moment);
   }
@@ -164,6 +173,19 @@ export class Generations implements Attachment, Check {
       isHurried: serving === null && Boolean(reportOf(this.#state, moment).tenure?.quorumSinceMs),
     });
     this.#step({ kind: 'probe-ended', sightings });
+    this.#successors.noteProbe(sightings, moment.position.clusterId);
+    const refusal = whyOnlyYieldHelps(this.#state.decision);
+    if (refusal !== null && moment.isRequested && !moment.mayYield) this.#options.onRefused?.(refusal);
+  }
+
+  async whyAwaitSuccessor(): Promise<string | null> {
+    const sightings = await probe(this.#deps.peerPort.dial, this.#config, {
+      knownUrls: [],
+      followsAnswers: false,
+      isHurried: true,
+    });
+    const urls = this.#successors.among(sightings, reportOf(this.#state, this.#moment()));
+    return urls.length === 0 ? null : `it has the only vote, and waits for ${urls.join(', ')} to take the data`;
   }
 
   #answer(caller: string | undefined): Record<string, string> {

@@ -19,10 +19,12 @@ import {
   hasLeader,
   hasQuorum,
   hasReplaced,
+  isAskedToYield,
   isPassive,
   type Machines,
 } from './machines.js';
 import type { GenerationReport, ReplacedCluster } from './report.js';
+import { awaitRequest } from './rivals.js';
 
 export function decideWithoutLeader(situation: Situation): Decision {
   const { own, all, sightings, isAutomatic, leasesLeftMs } = situation;
@@ -33,6 +35,10 @@ export function decideWithoutLeader(situation: Situation): Decision {
   const obstacle = whyNotLost(own, all) ?? whyUnanswered(sightings) ?? minority ?? whyIncomplete(situation);
   if (obstacle !== null) return { kind: 'stalled', reason: obstacle, isMinority: minority !== null };
   if (successor !== undefined) return yieldTo(successor);
+  const rival = all.find(hasLeader);
+  const hasData = clusterOf(own, all).some(({ member }) => member !== null);
+  if (rival !== undefined && hasData && !isAutomatic && !isAskedToYield(own, all))
+    return { ...lost(awaitRequest(rival).reason), needsRequest: true };
   if (!isAutomatic && !isRequested)
     return lost('restore their data, or call cluster.recover() to go on with the data that is left');
   if (leasesLeftMs > 0) return lost('a new generation starts when the locks of this copy have expired');
@@ -41,10 +47,11 @@ export function decideWithoutLeader(situation: Situation): Decision {
 
 /** The app may have been scaled down during the outage, so a request overrides a number that is only remembered. */
 function whyMinority({ all, expectedCopies }: Situation, isRequested: boolean): string | null {
-  const total = expectedCopies ?? (isRequested ? 1 : Math.max(1, ...all.map(({ copies = 0 }) => copies)));
+  const remembered = isRequested ? [] : all.map(({ copies = 0 }) => copies);
+  const total = Math.max(expectedCopies ?? 1, ...remembered);
   if (countOf(all) >= quorumSize(total)) return null;
   const [which, remedy] =
-    expectedCopies === undefined
+    total !== expectedCopies
       ? ['the cluster last had', 'call cluster.recover()']
       : ['are expected', 'lower expectedCopies'];
   return `a new generation needs ${quorumSize(total)} of the ${total} copies that ${which}, and only ${countOf(all)} can be reached; start more copies, or ${remedy} if the others are gone for good`;

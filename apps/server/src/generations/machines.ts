@@ -13,6 +13,10 @@ export function clusterOf({ clusterId }: GenerationReport, all: Machines): Machi
   return all.filter((machine) => machine.clusterId === clusterId);
 }
 
+export function isAskedToYield(machine: GenerationReport, all: Machines): boolean {
+  return clusterOf(machine, all).some(({ mayYield }) => mayYield === true);
+}
+
 /** A machine may have answered at several addresses. */
 export function countOf(machines: Machines): number {
   return new Set(machines.map(({ peerUrl }) => peerUrl)).size;

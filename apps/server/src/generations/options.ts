@@ -15,6 +15,10 @@ export interface GenerationOptions {
   /** An unreachable machine is taken to have stopped when the names of `join` have not listed it for this long. */
   readonly goneAfterMs: number;
   readonly isRequested: () => boolean;
+  /** Whether the request lets this cluster give up its data to another that works. Default false. */
+  readonly mayYield?: () => boolean;
+  /** Called after each probe that finds that a request lacks `mayYield`. */
+  readonly onRefused?: (reason: string) => void;
   /** The time to live, in milliseconds, of each lease that the clients of this machine rely on. */
   readonly leases: () => ReadonlyMap<string, number>;
   readonly onChange: (change: GenerationChange) => void;

@@ -49,6 +49,8 @@ export interface GenerationReport {
   /** The names list an address of its own. */
   readonly isListed: boolean;
   readonly isRequested: boolean;
+  /** The request lets its cluster give up its data to another. Earlier releases do not report it. */
+  readonly mayYield?: boolean | undefined;
   /** The process that may start the next generation. Set only after the leases of this machine's clients have expired. */
   readonly nominee: string | null;
   /** It has no data and no leases, does not serve, and is not about to start a generation. */

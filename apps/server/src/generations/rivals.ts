@@ -5,7 +5,16 @@
  */
 import { compare, type Identity } from '@understudy/cluster/internal';
 import { type Decision, type Situation, type Withhold, yieldTo } from './decision.js';
-import { claimOn, clusterOf, hasLeader, hasQuorum, hasReplaced, isPassive, type Machines } from './machines.js';
+import {
+  claimOn,
+  clusterOf,
+  hasLeader,
+  hasQuorum,
+  hasReplaced,
+  isAskedToYield,
+  isPassive,
+  type Machines,
+} from './machines.js';
 import type { GenerationReport } from './report.js';
 import { quorumSinceBeside, reportedBy, tenureOf } from './tenure.js';
 
@@ -41,7 +50,7 @@ export function checkClones({ own, all, isAutomatic, needsRequest }: Situation):
   // A clone that was ahead has writes of its own, even after the other has caught up with its revision.
   const isDispensable =
     isInService || hasServed(own) ? isAutomatic : !needsRequest && revisionOf(own) <= revisionOf(winner);
-  return isDispensable || own.isRequested ? yieldTo(winner) : awaitRequest(winner);
+  return isDispensable || own.mayYield ? yieldTo(winner) : awaitRequest(winner);
 }
 
 export function isClone(own: GenerationReport, other: GenerationReport): boolean {
@@ -49,7 +58,7 @@ export function isClone(own: GenerationReport, other: GenerationReport): boolean
 }
 
 function mayGiveUp({ own, all, isAutomatic }: Situation, winner: GenerationReport): boolean {
-  if (isEmpty(own, all) || clusterOf(own, all).some(({ isRequested }) => isRequested)) return true;
+  if (isEmpty(own, all) || isAskedToYield(own, all)) return true;
   const claim = claimOn(winner, own, all);
   if (claim?.cause === 'clusters-met') return true;
   const { createdAtMs, quorumSinceMs } = tenureOf(own, all);
@@ -78,11 +87,11 @@ function awaitSuccessor(own: GenerationReport, all: Machines): Withhold | null {
   };
 }
 
-function awaitRequest(winner: GenerationReport, isSuccessor = false): Withhold {
+export function awaitRequest(winner: GenerationReport, isSuccessor = false): Withhold {
   const why = isPassive(winner) ? 'runs an earlier release and cannot yield' : 'takes precedence';
   const caution = isSuccessor ? ', but lacks all writes since this cluster replaced it' : '';
   const advice =
-    'to join it and give up the data of this one, call cluster.recover() here; to keep this one, restart the copies of the other without their data';
+    'to join it and give up the data of this one, call cluster.recover({ yield: true }) here; to keep this one, restart the copies of the other without their data';
   return {
     kind: 'withhold',
     needsRequest: true,

@@ -31,6 +31,7 @@ export interface Moment {
   /** The time to live of each lease that the apps rely on. */
   readonly leases: ReadonlyMap<string, number>;
   readonly isRequested: boolean;
+  readonly mayYield?: boolean | undefined;
 }
 
 /** What a machine keeps across restarts. */
@@ -106,7 +107,7 @@ export function recordOf({ replaced, census, copies, last, tenure, settings }: S
   return { replaced, absentMs: Object.fromEntries(absences), copies, last, tenure };
 }
 
-export function reportOf(state: State, { position, wallMs, leases, isRequested }: Moment): GenerationReport {
+export function reportOf(state: State, { position, wallMs, leases, isRequested, mayYield }: Moment): GenerationReport {
   const { settings, serving } = state;
   const { clusterId = null, member = null } = position ?? {};
   const isStalled = position?.hasLeader === false;
@@ -123,7 +124,9 @@ export function reportOf(state: State, { position, wallMs, leases, isRequested }
     tenure: tenureAt(state.tenure, clusterId, wallMs, settings),
     copies: Math.max(state.copies, position?.voters ?? 0),
     isListed: state.isListed,
-    isRequested,
+    // A copy of an earlier release would yield on any request.
+    isRequested: isRequested && (mayYield || whyOnlyYieldHelps(state.decision) === null),
+    mayYield,
     nominee,
     isIdle: isUnused && isStalled && nominee !== settings.processId,
     absentMs: state.census.absentMs,
@@ -148,6 +151,10 @@ export function mayBeTakenForGone({ ledAtMs, settings }: State, nowMs: number): 
 export function obstacleIn(decision: Decision): string | null {
   if (decision.kind === 'stalled') return `there is no leader: ${decision.reason}`;
   return decision.kind === 'withhold' ? decision.reason : null;
+}
+
+export function whyOnlyYieldHelps(decision: Decision): string | null {
+  return 'needsRequest' in decision && decision.needsRequest ? decision.reason : null;
 }
 
 export function warningIn(decision: Decision): string | null {

@@ -41,6 +41,8 @@ export interface Attachment {
   modeBegins?(mode: ClusterMode): void;
   /** Resolves with the change for which it has closed the mode, once that is durable; otherwise with null. */
   modeEnded?(end: ModeEnd, memberId: number): Promise<ClusterChange | null>;
+  /** Why the last voter should keep trying to leave; null if no other machine is on its way. Never rejects. */
+  whyAwaitSuccessor?(): Promise<string | null>;
   /** Delays the shutdown of a machine that keeps its membership. Never rejects. */
   beforeStop?(whyNoVoterMayStop: () => Promise<string | null>): Promise<void>;
   stop(): void | Promise<void>;

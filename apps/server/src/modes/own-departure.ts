@@ -33,6 +33,7 @@ export interface OwnDepartureDeps {
   readonly mode: () => PeerMode | StandbyMode | 'none' | 'changing' | 'ended';
   /** All replicas stop, so none can take a vote. */
   readonly isSetStopping: () => boolean;
+  readonly whyAwaitSuccessor: () => Promise<string | null>;
 }
 
 const ASK_EVERY_MS = 200;
@@ -143,11 +144,13 @@ export class OwnDeparture {
       // While the last number of replicas holds, a refusal by the API may be a passing fault.
       if (this.#deps.isSetStopping() && !this.#isScaledAway) return this.#stay('leave-refused', 'all replicas stop');
       const answer = mode === 'changing' ? null : await ask(mode, this.#deps.config(), leftMs);
+      waitsFor = answer?.text ?? waitsFor;
       if (answer?.isFinal === true && !this.#mayLeaveLater(mode)) {
         const isLast = mode !== 'changing' && mode.member.state.confState.voters.every((id) => id === mode.memberId);
-        return this.#stay(isLast ? 'last-voter' : 'leave-refused', answer.text);
+        const awaited = isLast ? await withTimeout(this.#deps.whyAwaitSuccessor(), leftMs) : null;
+        if (!awaited) return this.#stay(isLast ? 'last-voter' : 'leave-refused', answer.text);
+        waitsFor = awaited;
       }
-      waitsFor = answer?.text ?? waitsFor;
       if (answer !== null && waitsFor !== logged.text && performance.now() - logged.atMs >= LOG_EVERY_MS) {
         logger.info(`leaving the cluster: ${waitsFor}`);
         logged = { text: waitsFor, atMs: performance.now() };

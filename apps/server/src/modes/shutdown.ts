@@ -13,6 +13,7 @@ interface Stoppable {
   readonly isOrchestrated: boolean;
   readonly isStopping: boolean;
   readonly ended: Promise<unknown>;
+  whyAwaitSuccessor(): Promise<string | null>;
   beforeStop(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -30,6 +31,7 @@ export class Shutdown {
       replicaSet: () => server.replicaSet,
       mode: () => server.membership,
       isSetStopping: () => server.isSetStopping,
+      whyAwaitSuccessor: () => server.whyAwaitSuccessor(),
     });
   }
 

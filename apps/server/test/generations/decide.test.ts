@@ -6,11 +6,10 @@ import { decide } from '../../src/generations/decide.js';
 import type { Situation } from '../../src/generations/decision.js';
 import { machinesIn } from '../../src/generations/machines.js';
 import { type GenerationReport, generationIn } from '../../src/generations/report.js';
-import { leader, type More, sightingOf, since, standby, urlOf, voter } from './reports.js';
+import { down, leader, type More, sightingOf, since, standby, urlOf, voter } from './reports.js';
 
 const clone = (host: string, more: More = {}, revision = 5) =>
   leader(host, { clusterId: 'old', ...more }, { id: 'x', leaderId: 'x', voterSets: [['x']], revision });
-const down = (host: string): Answer => ({ url: urlOf(host), kind: 'silent', cause: 'refused' });
 const released = (host: string, leaderId = ''): Answer => {
   const view = {
     name: '',
@@ -29,6 +28,7 @@ const [A, B, C] = [voter('a'), standby('b'), standby('c')];
 const SUCCEEDS: More = { replaced: [{ clusterId: 'old', cause: 'majority-lost', lost: 'everything' }] };
 const NEWCOMER: More = { servingSinceMs: null };
 const ASKS: More = { isRequested: true };
+const YIELDS: More = { ...ASKS, mayYield: true };
 const MANUAL = { isAutomatic: false };
 
 const RECOVERS = { kind: 'renew', keepsData: true, replaced: [{ clusterId: 'old', lost: 'recent-changes' }] };
@@ -66,7 +66,13 @@ describe('without a leader', () => {
     ['a load balancer hides machines', [voter('a', {}, { isListed: false })], waits(/load balancer/)],
     ['a minority of the expected copies waits', [A, B], waits(/needs 3 of the 4 .*expected/), { expectedCopies: 4 }],
     ['also on request', [voter('a', {}, ASKS)], waits(/lower expectedCopies/), { expectedCopies: 3 }],
-    ['a majority of them is enough', [A, standby('b', { copies: 9 })], RECOVERS, { expectedCopies: 3 }],
+    ['a majority of them is enough', [A, standby('b', { copies: 3 })], RECOVERS, { expectedCopies: 3 }],
+    [
+      'a larger last number counts instead',
+      [A, standby('b', { copies: 4 })],
+      waits(/3 of the 4 .*last had/),
+      { expectedCopies: 3 },
+    ],
     ['without that option, the last number counts', [A, standby('b', { copies: 5 })], waits(/3 of the 5 .*last had/)],
     ['a request overrides that number', [voter('a', {}, { copies: 5, ...ASKS })], RECOVERS],
     ['a copy with two addresses counts once', [A, B, B], waits(/only 2/), { expectedCopies: 5 }],
@@ -94,6 +100,8 @@ describe('without a leader', () => {
     ['a voter that returns joins the successor', [A, leader('d', SUCCEEDS)], yieldsTo('d'), MANUAL],
     ['an election is no reason to join another cluster', [A, voter('b'), leader('d')], waits(/electing/)],
     ['a lost majority is', [A, leader('d')], yieldsTo('d')],
+    ['a plain request gives up no data to it', [voter('a', {}, ASKS), leader('d')], waits(/yield: true/), MANUAL],
+    ['a request to yield does', [voter('a', {}, YIELDS), leader('d')], yieldsTo('d'), MANUAL],
     ['another deployment at a reused address is ignored', [A, leader('d', { names: ['other'] })], RECOVERS],
     ['a voter of an earlier release counts', [A, released('b')], waits(/electing/)],
     ['its leases get time to expire', [standby('a'), released('b')], nominates('a')],
@@ -111,16 +119,22 @@ describe('with a leader', () => {
   const old = (host: string, more: More) => leader(host, { clusterId: 'old', ...more });
   const NEW = { ...SUCCEEDS, ...since(2) };
   const RETURNED = { ...NEWCOMER, ...since(null, 1) };
-  const WAITS = withholds(/recover\(\) here/);
+  const WAITS = withholds(/yield: true \}\) here/);
   table([
     ['one cluster serves', [leader('a'), down('b')], SERVES],
     ['a cluster that has kept its quorum serves beside its successor', [old('a', since(1)), leader('b', NEW)], SERVES],
-    ['whoever asks', [old('a', { ...since(1), ...ASKS }), leader('b', { ...NEW, ...ASKS })], SERVES],
+    ['whoever asks', [old('a', { ...since(1), ...YIELDS }), leader('b', { ...NEW, ...YIELDS })], SERVES],
     ['so does a copy that has just joined it', [standby('a', NEWCOMER), old('c', since(1)), leader('b', NEW)], SERVES],
     ['the successor rejoins it', [leader('a', NEW), old('b', since(1))], yieldsTo('old')],
     ['or waits for a request', [leader('a', NEW), old('b', since(1))], WAITS, MANUAL],
     ['also during an election there', [leader('a', NEW), voter('b', {}, since(1)), voter('c')], WAITS, MANUAL],
-    ['on which it rejoins', [leader('a', { ...NEW, ...ASKS }), old('b', since(1))], yieldsTo('old'), MANUAL],
+    ['a plain request is not enough', [leader('a', { ...NEW, ...ASKS }), old('b', since(1))], WAITS, MANUAL],
+    [
+      'on a request to yield it rejoins',
+      [leader('a', { ...NEW, ...YIELDS }), old('b', since(1))],
+      yieldsTo('old'),
+      MANUAL,
+    ],
     ['a successor serves beside voters that were down', [leader('a', NEW), old('b', RETURNED)], SERVES],
     ['even if they have served since', [leader('a', NEW), old('b', since(3, 1))], SERVES],
     ['those voters join it', [old('a', RETURNED), leader('b', NEW)], yieldsTo('b'), MANUAL],
@@ -154,7 +168,7 @@ describe('with a leader', () => {
     ],
     ['a newcomer interrupts nobody', [leader('a'), leader('b', NEWCOMER)], SERVES],
     ['a new clone yields unasked', [clone('a', NEWCOMER), clone('b')], yieldsTo('old'), MANUAL],
-    ['a clone that has served does not', [clone('a'), clone('b')], withholds(/recover\(\)/), MANUAL],
+    ['a clone that has served does not', [clone('a'), clone('b')], WAITS, MANUAL],
     ['a clone in service stays, whatever the revisions', [clone('a'), clone('b', NEWCOMER, 6)], SERVES],
     ['a clone with more writes keeps them', [clone('a', NEWCOMER, 6), clone('b')], WAITS],
     ['also when the other has caught up', [clone('a', NEWCOMER), clone('b')], WAITS, { needsRequest: true }],

@@ -4,6 +4,7 @@ import type { GenerationReport, MemberPosition, Sighting } from '../../src/gener
 export type More = Partial<GenerationReport>;
 
 export const urlOf = (host: string): string => `http://${host}.test:1`;
+export const down = (host: string): Sighting => ({ url: urlOf(host), kind: 'silent', cause: 'refused' });
 export const standby = (host: string, more: More = {}): GenerationReport => ({
   ...{ processId: host, peerUrl: urlOf(host), names: ['app'], clusterId: 'old', member: null, replaced: [] },
   ...{ servingSinceMs: 1, isListed: true, isRequested: false, nominee: 'a', isIdle: false, absentMs: {}, ...more },

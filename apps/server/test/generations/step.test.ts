@@ -147,7 +147,7 @@ it.for([0, 5000])('but not over a cluster that started meanwhile, and is found a
   const other = leader('d', since(a.nowMs - 10_000));
   a.run(hiddenMs);
   expect(a.run(5000, other)).toBeUndefined();
-  expect(whyNotReady(a.state, a.moment)).toContain('recover() here');
+  expect(whyNotReady(a.state, a.moment)).toContain('recover({ yield: true }) here');
 });
 
 it.for([0, 5000])(
@@ -159,7 +159,7 @@ it.for([0, 5000])(
     a.restart(1000);
     a.run(hiddenMs);
     expect(a.run(120_000, other)).toBeUndefined();
-    expect(whyNotReady(a.state, a.moment)).toContain('recover() here');
+    expect(whyNotReady(a.state, a.moment)).toContain('recover({ yield: true }) here');
   },
 );
 

@@ -50,7 +50,7 @@ export class LeasePool {
 
   putBack(lease: Lease): void {
     const leftMs = lease.youngUntilMs - performance.now();
-    if (leftMs <= 0 || !this.#all.has(lease)) void this.drop(lease);
+    if (leftMs <= 0 || this.#context.leaving.aborted || !this.#all.has(lease)) void this.drop(lease);
     else
       this.#idle.set(
         lease,
@@ -72,8 +72,9 @@ export class LeasePool {
     await this.#context.track(atMost(REVOKE_MS, revoke()));
   }
 
+  /** A lease that is in use has a callback that still runs, so it is left to expire. */
   async close(): Promise<void> {
-    await Promise.all([...this.#all].map((lease) => this.drop(lease)));
+    await Promise.all([...this.#idle.keys()].map((lease) => this.drop(lease)));
   }
 
   async #grant(ttlSeconds: number, signal: AbortSignal): Promise<Lease> {

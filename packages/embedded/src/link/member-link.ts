@@ -34,6 +34,11 @@ const globals = globalThis as { [IN_USE]?: Set<string> };
 globals[IN_USE] ??= new Set();
 const foldersInUse = globals[IN_USE];
 
+interface Recovery {
+  readonly mayYield: boolean;
+  readonly refuse: (reason: string) => void;
+}
+
 export class MemberLink extends EventEmitter<{ status: []; generation: [GenerationEvent] }> {
   readonly folder: MemberFolder;
   status: ClusterStatus = { ready: false, reason: 'starting', role: null, address: null, clientUrl: null, pid: null };
@@ -47,8 +52,8 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
   #socket: Socket | null = null;
   #supervision: Promise<void> = Promise.resolve();
   #forGood = false;
-  /** The number of calls of `recover` that wait. */
-  #recoveries = 0;
+  /** The calls of `recover` that wait. */
+  readonly #recoveries = new Set<Recovery>();
   #canRecover = false;
   /** The member has said that it exits in order to be started again. */
   #restarts = false;
@@ -85,11 +90,11 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
   }
 
   /** Allows the copies to give up data, until the returned function is called. */
-  requestRecovery(): () => void {
-    this.#recoveries += 1;
+  requestRecovery(recovery: Recovery): () => void {
+    this.#recoveries.add(recovery);
     this.#sendRecovery();
     return () => {
-      this.#recoveries -= 1;
+      this.#recoveries.delete(recovery);
       this.#sendRecovery();
     };
   }
@@ -170,12 +175,13 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
       onMessage<MemberMessage>(socket, (message) => {
         if (message.type === 'log') this.#logger[message.level](message.fields, message.text);
         else if (message.type === 'failed') failure = new ClusterError('cannot-start', message.text);
+        else if (message.type === 'recovery-refused') this.#refuseRecovery(message.text);
         else {
           heard();
           this.#restarts = message.restarts === true;
           this.#canRecover = message.canRecover === true;
           // This may be another member than the one that got the request.
-          if (this.#recoveries > 0) this.#sendRecovery();
+          if (this.#recoveries.size > 0) this.#sendRecovery();
           this.#setStatus(message.status);
           resolve({ closed });
         }
@@ -209,7 +215,12 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
   }
 
   #sendRecovery(): void {
-    if (this.#canRecover) this.#send({ type: 'recover', isRequested: this.#recoveries > 0 });
+    const mayYield = [...this.#recoveries].some((each) => each.mayYield);
+    if (this.#canRecover) this.#send({ type: 'recover', isRequested: this.#recoveries.size > 0, mayYield });
+  }
+
+  #refuseRecovery(reason: string): void {
+    for (const { mayYield, refuse } of this.#recoveries) if (!mayYield) refuse(reason);
   }
 
   #send(message: AppMessage): void {

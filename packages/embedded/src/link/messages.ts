@@ -14,13 +14,15 @@ export type AppMessage =
   /** The member revokes the leases that an app has when it dies. */
   | { readonly type: 'lease'; readonly id: string; readonly has: boolean; readonly ttlSeconds?: number }
   /** Only for a member whose status has `canRecover`. */
-  | { readonly type: 'recover'; readonly isRequested: boolean }
+  | { readonly type: 'recover'; readonly isRequested: boolean; readonly mayYield?: boolean }
   /** The member closes the connection; for the last app, by ending. */
   | { readonly type: 'leave'; readonly forGood: boolean };
 
 export type MemberMessage =
   /** The first one says that the server has started, and each later one that the process does not hang. */
   | { readonly type: 'status'; readonly status: ClusterStatus; readonly restarts?: true; readonly canRecover?: true }
+  /** Only for an app whose request had the field `mayYield`. */
+  | { readonly type: 'recovery-refused'; readonly text: string }
   | { readonly type: 'failed'; readonly text: string }
   | { readonly type: 'log'; readonly level: LogLevel; readonly fields: object; readonly text: string };
 

@@ -6,7 +6,7 @@ import { DEFAULT_GONE_AFTER_MS, type MemberOptions } from '../contracts/join-opt
 type Generations = NonNullable<StartOptions['generations']>;
 
 /** The attached apps, taken together. */
-export interface Apps extends Pick<Generations, 'leases' | 'isRequested'> {
+export interface Apps extends Required<Pick<Generations, 'leases' | 'isRequested' | 'mayYield' | 'onRefused'>> {
   readonly onGeneration: (event: GenerationEvent) => void;
 }
 
@@ -26,6 +26,8 @@ export function generationsFor({ dir, autoRecover, goneAfterMs }: MemberOptions,
     goneAfterMs: goneAfterMs ?? DEFAULT_GONE_AFTER_MS,
     leases: apps.leases,
     isRequested: apps.isRequested,
+    mayYield: apps.mayYield,
+    onRefused: apps.onRefused,
     onChange: (change) => apps.onGeneration({ ...change, message: `${CAUSES[change.cause]}. ${LOSSES[change.lost]}` }),
   };
 }

@@ -32,8 +32,8 @@ export class MemberProcess {
   readonly #isFirst: boolean;
   /** The attached apps, each with the time to live of its leases in milliseconds. */
   readonly #apps = new Map<Socket, Map<string, number>>();
-  /** The apps in which `recover` waits. */
-  readonly #recovering = new WeakSet<Socket>();
+  /** What each app has last said about its calls of `recover`. */
+  readonly #recoveries = new WeakMap<Socket, Extract<AppMessage, { type: 'recover' }>>();
   /** Get the log: the attached apps, and the last one while it waits for the end. */
   readonly #readers = new Set<Socket>();
   readonly #build: string | undefined;
@@ -59,7 +59,7 @@ export class MemberProcess {
       if (this.#ending) return;
       if (message.type === 'attach') this.#attach(socket, message.options, message.build);
       else if (message.type === 'lease') this.#noteLease(socket, message);
-      else if (message.type === 'recover') this.#recovering[message.isRequested ? 'add' : 'delete'](socket);
+      else if (message.type === 'recover') this.#recoveries.set(socket, message);
       else this.#leave(socket, message.forGood);
     });
   }
@@ -82,9 +82,16 @@ export class MemberProcess {
   }
 
   get #allApps(): Apps {
+    const recovering = (): Socket[] => [...this.#apps.keys()].filter((app) => this.#recoveries.get(app)?.isRequested);
     return {
       leases: () => new Map([...this.#apps.values()].flatMap((leases) => [...leases])),
-      isRequested: () => [...this.#apps.keys()].some((socket) => this.#recovering.has(socket)),
+      isRequested: () => recovering().length > 0,
+      mayYield: () => recovering().some((app) => this.#recoveries.get(app)?.mayYield),
+      onRefused: (text) => {
+        for (const app of recovering()) {
+          if (this.#recoveries.get(app)?.mayYield === false) send(app, { type: 'recovery-refused', text });
+        }
+      },
       onGeneration: (event) => {
         const { message, ...fields } = event;
         this.#generation = event;

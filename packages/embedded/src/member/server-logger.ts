@@ -10,7 +10,7 @@ const WAITING = 'waiting-to-bootstrap';
 
 /** A line is routine if one of these fields has one of these values. */
 const ROUTINE = new Map<string, readonly unknown[]>([
-  ['code', ['stranger-refused', 'no-leader-found', 'not-registered', 'last-voter', 'other-cluster']],
+  ['code', ['stranger-refused', 'no-leader-found', 'not-registered', 'other-cluster']],
   // A dialled copy is starting or standing by, or another copy has its address by now.
   ['httpStatus', [404, 503]],
   ['refusal', ['removed', 'wrong-member']],
@@ -20,6 +20,10 @@ const ROUTINE = new Map<string, readonly unknown[]>([
 
 /** By code, the texts that replace the server's advice about flags and commands. */
 const TEXTS = new Map<unknown, string>([
+  [
+    'last-voter',
+    'no other copy has taken the data, so it remains only in the folder of this copy, and is lost with that',
+  ],
   ['other-cluster', 'peers leads to copies of another cluster, which shares no data with this one'],
   [
     'no-leader-found',

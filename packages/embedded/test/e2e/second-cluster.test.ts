@@ -44,18 +44,19 @@ async function write(copy: Cluster, motto: string): Promise<Cluster> {
 const says = (copy: Cluster, text: string) =>
   waitUntil(`it says "${text}"`, () => copy.status().reason?.includes(text) ?? false);
 
-it('a second cluster refuses writes until recover() is called, while the first one serves', {
+it('a second cluster refuses writes until it is told to yield, while the first one serves', {
   tags: ['slow'],
 }, async () => {
   const manual = { autoRecover: false };
   const first = await write(await start(0, [0], manual), 'first');
   await (await write(await start(1, [1], manual), 'second')).leave();
   const second = await start(1, [0, 1], manual);
-  await says(second, 'call cluster.recover() here');
+  await says(second, 'call cluster.recover({ yield: true }) here');
+  await expect(second.recover()).rejects.toThrow('recover() has changed nothing');
   await expect(second.client.put('key', 'value', { timeoutMs: 2000 })).rejects.toMatchObject({ name: 'ClientError' });
   await write(first, 'kept');
 
-  await second.recover();
+  await second.recover({ yield: true });
   expect((await second.value('motto', '')).current).toBe('kept');
   expect(second.status().generation).toMatchObject({ cause: 'clusters-met' });
   expect(first.status().generation).toBeUndefined();
@@ -71,4 +72,24 @@ it('a copy that has left waits for its cluster, even if it sees only itself', { 
   await start(0, [0, 1]);
   await early.whenReady();
   expect((await early.value('motto', '')).current).toBe('kept');
+});
+
+it('the last copy waits for a listed copy that starts late, and hands the data to it', { tags: ['slow'] }, async () => {
+  await (await write(await start(0, [0]), 'first')).leave();
+  const lines: string[] = [];
+  const logger = { ...recordingLogger(), info: (_: object, text: string) => void lines.push(text) };
+  const left = (await write(await start(0, [0, 1], { logger }), 'kept')).leave();
+  await waitUntil('it says that it waits', () => lines.some((line) => line.includes('to take the data')));
+  const successor = await start(1, [0, 1]);
+  await left;
+  await successor.whenReady();
+  expect((await successor.value('motto', '')).current).toBe('kept');
+});
+
+it('a copy that leaves does not free the lock of a callback that still runs', { tags: ['slow'] }, async () => {
+  const staying = await write(await start(0, [0]), 'first');
+  const leaving = await write(await start(1, [0, 1]), 'second');
+  await new Promise((began) => void leaving.lock('l', () => new Promise(began), { ttlSeconds: 600 }));
+  await leaving.leave();
+  expect(await staying.tryLock('l', () => {})).toEqual({ acquired: false });
 });

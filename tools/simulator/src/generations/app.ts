@@ -18,8 +18,8 @@ interface Lease {
 }
 
 export class App {
-  /** Whether it has called `recover`. */
-  isRequesting = false;
+  /** Its call of `recover` that waits; `yield` has that option. */
+  request: 'recover' | 'yield' | null = null;
   /** What the events since the last check said may be lost. */
   losses: string[] = [];
   private lease: Lease | null = null;

@@ -75,7 +75,8 @@ export class Deployment {
     machine.generations = {
       isAutomatic: setup.isAutomatic,
       goneAfterMs: setup.goneAfterMs,
-      isRequested: () => app.isRequesting,
+      isRequested: () => app.request !== null,
+      mayYield: () => app.request === 'yield',
       leases: () => app.leases,
       onChange: ({ cause, lost }) => {
         app.losses.push(lost);

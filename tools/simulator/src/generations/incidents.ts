@@ -63,7 +63,7 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
     const others = () => site.machines.filter((machine) => machine !== survivor);
     const app = site.apps.find(({ machine }) => machine === survivor) as App;
     await site.run(LAG_MS);
-    app.isRequesting = !setup.isAutomatic;
+    app.request = setup.isAutomatic ? null : 'recover';
     const untilMs = site.fleet.clock.now + 3 * recoveryMs(site);
     while (app.losses.length === 0) {
       if (site.fleet.clock.now > untilMs) throw new Violation('comes-back', 'no generation starts in a crash loop');
@@ -75,7 +75,7 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
       for (const machine of replaced) site.remove(machine);
       await site.run(setup.goneAfterMs - lagMs);
     }
-    app.isRequesting = false;
+    app.request = null;
   },
 
   async 'restart-of-all'(site) {
@@ -175,9 +175,9 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
     await site.run(MEET_MS);
     const serving = await site.writable(leadersAmong(site.machines));
     if (serving.length > 1) throw new Violation('one-generation', `${serving.length} clusters have met, and serve`);
-    for (const app of site.apps) app.isRequesting = !site.setup.isAutomatic;
+    for (const app of site.apps) app.request = site.setup.isAutomatic ? null : 'yield';
     await site.expectReady();
-    for (const app of site.apps) app.isRequesting = false;
+    for (const app of site.apps) app.request = null;
   },
 
   async image(site) {
@@ -235,6 +235,9 @@ async function rejoin(site: Deployment, kept: Machine[], mistaken: Machine[]): P
   for (const app of apps) app.losses = [];
   await expectUndisturbed(site, kept);
   if (!site.setup.isAutomatic) {
+    for (const app of apps) app.request = 'recover';
+    await site.run(MEET_MS);
+    for (const app of apps) app.request = null;
     const [stray] = await site.writable(leadersAmong(mistaken));
     if (stray !== undefined) throw new Violation('one-generation', `${stray.name} accepts writes in a second cluster`);
     if (leadersAmong(mistaken).length === 0) throw new Violation('only-on-request', 'the second cluster has yielded');
@@ -258,9 +261,9 @@ async function meetInUnknownOrder(site: Deployment, kept: Machine[], mistaken: M
   if (stray !== undefined) throw new Violation('one-generation', `${stray.name} accepts writes in a second cluster`);
   const yielding = site.apps.filter(({ machine }) => (serves ? mistaken : kept).includes(machine));
   const app = site.random.pick(yielding);
-  app.isRequesting = true;
+  app.request = 'yield';
   await site.expectReady();
-  app.isRequesting = false;
+  app.request = null;
   expectLossReported(yielding);
 }
 
@@ -310,11 +313,11 @@ async function recover(site: Deployment, machines: Machine[]): Promise<void> {
   await request(site, machines);
 }
 
-async function request(site: Deployment, machines: Machine[], caller?: App): Promise<void> {
-  const app = caller ?? site.random.pick(site.apps.filter(({ machine }) => machines.includes(machine)));
-  app.isRequesting = !site.setup.isAutomatic;
+async function request(site: Deployment, machines: Machine[], yielding?: App): Promise<void> {
+  const app = yielding ?? site.random.pick(site.apps.filter(({ machine }) => machines.includes(machine)));
+  if (!site.setup.isAutomatic) app.request = yielding === undefined ? 'recover' : 'yield';
   await site.expectReady(machines);
-  app.isRequesting = false;
+  app.request = null;
 }
 
 /** A new generation would have started by then. */
