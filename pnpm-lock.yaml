@@ -692,6 +692,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      etcd3:
+        specifier: 1.1.2
+        version: 1.1.2
 
   tools/compat:
     dependencies:

@@ -25,6 +25,7 @@ import { benchLibrary } from './library/throughput.js';
 import { etcdVersion, machineFacts } from './machine.js';
 import { stolenShare } from './machine-noise.js';
 import { benchMemory } from './memory.js';
+import { benchNodeClient } from './node-client/beside-etcd3.js';
 import { kubernetesNodes } from './nodes.js';
 import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
@@ -88,13 +89,15 @@ const SCENARIOS = [
   'scrubber',
   'large-state',
   'library',
+  'node-client',
 ] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
-/** The scenarios that compare two sides of our own. */
+/** The scenarios that do not compare the two servers. */
 const OWN_SIDES: Partial<Record<Scenario, Comparison['sides']>> = {
   engines: ['level', 'segments'],
   library: ['cluster', 'raft-node'],
+  'node-client': ['client', 'etcd3'],
 };
 
 const SCENARIOS_HELP = `
@@ -133,6 +136,7 @@ Scenarios under a Node client:
   deletion    how long puts wait while half of all keys are deleted, with one voter and with three
   scrubber    the latency of puts during the daily pass of the scrubber, to that without one
   large-state 10 GB: fill, then restart, compact, defragment and feed a learner under 1,000 puts a second; needs 50 GB of disk
+  node-client the CPU time of @understudy/client for a put and a get, to that of the package etcd3; needs etcd
 Without a server:
   library     proposals with @understudy/cluster, to those with bare raft-node; takes --runs and --percent
 
@@ -283,6 +287,7 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   scrubber: benchScrubber,
   'large-state': () => benchLargeState(options.largeKeys),
   library: (comparison) => benchLibrary(comparison, pairs),
+  'node-client': (comparison) => benchNodeClient(comparison, pairs),
 };
 
 const finished = new Map<Scenario, Comparison>();
