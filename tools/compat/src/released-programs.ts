@@ -20,41 +20,52 @@ export interface ReleasedPrograms {
   readonly tests: readonly string[];
 }
 
-export async function setUpPrograms(release: Release): Promise<ReleasedPrograms> {
+/** `chosen` matches the paths of the tests to set up instead, which may start processes and import any of today's sources. */
+export async function setUpPrograms(release: Release, chosen?: RegExp): Promise<ReleasedPrograms> {
   // Within the repository, so that its compiler and its test runner are found.
-  const folder = join(ROOT, '.results', 'released', release.commit);
+  const folder = join(ROOT, '.results', chosen === undefined ? 'released' : 'released-chosen', release.commit);
   await unpackRelease(release, folder);
   const packages = ['packages', 'apps'].flatMap((group) =>
     readdirSync(join(folder, group)).map((name) => join(group, name)),
   );
   await mkdir(join(folder, 'node_modules', '@understudy'), { recursive: true });
-  for (const path of packages) await replaceSources(folder, path);
+  for (const path of packages) await replaceSources(folder, path, chosen !== undefined);
+  await symlink(join(ROOT, 'dist'), join(folder, 'dist'));
 
-  const programsIn = (part: string, pattern: RegExp): string[] =>
+  const filesIn = (part: string, pattern: RegExp): string[] =>
     packages
       .flatMap((path) => filesBelow(join(folder, path, part)))
-      .filter((file) => pattern.test(file) && importsOnlyExports(file))
-      .map((file) => relative(folder, file));
+      .map((file) => relative(folder, file))
+      .filter((file) => pattern.test(file));
+  const programsIn = (part: string, pattern: RegExp): string[] =>
+    filesIn(part, pattern).filter((file) => importsOnlyExports(join(folder, file)));
   const examples = programsIn('examples', /\.ts$/);
-  const tests = programsIn('test', /(?<!\.long)\.test\.ts$/);
+  const tests = chosen ? filesIn('test', chosen) : programsIn('test', /(?<!\.long)\.test\.ts$/);
   for (const path of ['packages/membership/README.md', ...tests]) {
     await writeFile(join(folder, path), withTodaysWording(path, readFileSync(join(folder, path), 'utf8')));
   }
   const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests] };
   await writeFile(join(folder, 'tsconfig.json'), JSON.stringify(compiler));
   const resolve = { conditions: ['@understudy/source'] };
-  const test = { include: tests, tags: [{ name: 'campaign' }, { name: 'slow' }], testTimeout: 120_000, isolate: false };
+  const test = {
+    include: tests,
+    tags: [{ name: 'campaign' }, { name: 'slow' }],
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
+    isolate: false,
+  };
   const runner = { resolve, ssr: { resolve }, test };
   await writeFile(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(runner)};`);
   return { folder, examples, tests };
 }
 
-/** Leaves of the package's sources only its entry points, each of which exports today's. */
-async function replaceSources(folder: string, path: string): Promise<void> {
+/** Leaves of the package's sources only its entry points, each of which exports today's; or links all of today's. */
+async function replaceSources(folder: string, path: string, linksAll: boolean): Promise<void> {
   const manifest = join(folder, path, 'package.json');
   const { name, exports = {} } = JSON.parse(readFileSync(manifest, 'utf8')) as { name: string; exports?: object };
   await rm(join(folder, path, 'src'), { recursive: true });
-  for (const [entry, conditions] of Object.entries(exports)) {
+  if (linksAll) await symlink(join(ROOT, path, 'src'), join(folder, path, 'src'));
+  for (const [entry, conditions] of linksAll ? [] : Object.entries(exports)) {
     const source: string | undefined = conditions['@understudy/source'];
     if (source === undefined) continue;
     await mkdir(dirname(join(folder, path, source)), { recursive: true });

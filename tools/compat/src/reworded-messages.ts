@@ -14,6 +14,7 @@ const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, str
     ["[], 3, 'EOF'", "[], 3, 'EOF (an empty line must follow the success requests; nothing was run)'"],
   ],
   'packages/client': [['is no option here', 'is not an option here']],
+  'packages/embedded': [['cluster.recover() here', 'cluster.recover({ yield: true }) here']],
   'packages/membership': [
     ['has been silent for', 'has been unreachable for'],
     ['silent for removeDelay', 'unreachable for removeDelay'],

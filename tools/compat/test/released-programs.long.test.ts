@@ -7,6 +7,23 @@ import { runTests, setUpPrograms } from '../src/released-programs.js';
 
 /** The tests that fail, by file and exact title, with the reason. An entry whose test passes is an error too. */
 const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
+  // The ids of etcd use 64 bits.
+  'packages/client/test/cluster-change.test.ts': ['refuses the id "ffffffffffffffff"'],
+  'packages/protocol/test/wire-limits.test.ts': [
+    '80 80 80 80 80 80 80 10',
+    'ff ff ff ff ff ff ff ff 7f',
+    '80 80 80 80 80 80 80 80 80 01',
+    'ff ff ff ff ff ff ff ff ff 01',
+  ].map((bytes) => `unsigned 08 ${bytes} is ${Number.MAX_SAFE_INTEGER}`),
+  // Callers that share a lease share one key, and take turns in the process.
+  'packages/client/test/lock.test.ts': [
+    'take turns with rising tokens, across namespaces and clients: lock',
+    'take turns with rising tokens, across namespaces and clients: campaign',
+    'wait behind the key that an etcd client has under that lease, and leave it alone',
+    'do not mistake the current holder for their own unanswered tryLock',
+    'close gives up leaderships, locks and waits; finish: false',
+    'close gives up leaderships, locks and waits; finish: true',
+  ],
   // It reads sources.
   'packages/client/test/types.test.ts': ['the package exports the type of every response'],
   // A wiped voter has its place recorded while the size is `auto`.

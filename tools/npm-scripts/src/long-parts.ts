@@ -13,7 +13,10 @@ const PARTS = {
     about: 'the planner on every small cluster, and on random sequences of events',
     paths: /^packages\/membership\//,
   },
-  embedded: { about: 'copies of an app under faults, and beside Redis', paths: /^packages\/embedded\// },
+  embedded: {
+    about: 'copies of an app under faults, and beside Redis',
+    paths: /^packages\/embedded\/|\/released-coordination\./,
+  },
   install: { about: 'installs from a git URL, with each package manager', paths: /\/e2e\/install\./ },
   packages: {
     about: 'the libraries under fuzzing and faults, the job queue, the tests of the last release',

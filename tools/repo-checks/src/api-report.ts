@@ -21,14 +21,23 @@ export interface ApiEntry {
   readonly reportFile: string;
 }
 
-/** The public entries of a package: each path of its `exports` that has types, except `./internal`. */
+/** A file, or conditions that lead to files. */
+type ExportTarget = string | { readonly [condition: string]: ExportTarget };
+
+/**
+ * The public entries of a package: each path of its `exports` that leads to code, except `./internal`.
+ * @throws Error if such a path has no types
+ */
 export function apiEntries(packageFolder: string): ApiEntry[] {
   const manifest = JSON.parse(readFileSync(join(packageFolder, 'package.json'), 'utf8')) as {
     name: string;
-    exports?: Readonly<Record<string, { readonly types?: string }>>;
+    exports?: Readonly<Record<string, ExportTarget>>;
   };
-  return Object.entries(manifest.exports ?? {}).flatMap(([path, { types }]) => {
-    if (types === undefined || path === './internal') return [];
+  return Object.entries(manifest.exports ?? {}).flatMap(([path, target]) => {
+    if (path === './internal' || (typeof target === 'string' && !/\.[cm]?js$/.test(target))) return [];
+    const types = typesOf(target);
+    if (types === undefined)
+      throw new Error(`the entry ${path} of ${manifest.name} has no types, so it cannot be checked`);
     const entry = path === '.' ? 'index' : path.slice(2).replaceAll('/', '-');
     return [
       {
@@ -39,6 +48,11 @@ export function apiEntries(packageFolder: string): ApiEntry[] {
       },
     ];
   });
+}
+
+function typesOf(target: ExportTarget): string | undefined {
+  if (typeof target === 'string') return /\.d\.[cm]?ts$/.test(target) ? target : undefined;
+  return Object.values(target).flatMap((each) => typesOf(each) ?? [])[0];
 }
 
 /**

@@ -1,6 +1,10 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { lacksReleases } from '@understudy/testbed';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { apiEntries } from '../src/api-report.js';
 import { onlyExportsAndBases } from '../src/base-types.js';
 import { breakingChanges } from '../src/breaking-changes.js';
 import { releasedEntries } from '../src/released-entries.js';
@@ -61,4 +65,15 @@ it.skipIf(lacksReleases())('every API report of a release is an entry point', ()
   );
   expect(names).toHaveLength(23);
   expect(names).toEqual(expect.arrayContaining(['@understudy/text-files', '@understudy/server/testing']));
+});
+
+it('an entry with nested types is checked, and one without types is an error', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'api-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const entriesOf = (entry: unknown) => {
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'a', exports: { '.': entry } }));
+    return apiEntries(folder);
+  };
+  expect(entriesOf({ import: { types: './a.d.ts' } })).toMatchObject([{ declarations: join(folder, 'a.d.ts') }]);
+  for (const entry of ['./a.js', { import: './a.js' }]) expect(() => entriesOf(entry)).toThrow('has no types');
 });
