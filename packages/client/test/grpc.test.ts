@@ -19,7 +19,11 @@ const reset =
   (code: number): Handler =>
   (stream) =>
     stream.close(code);
-const badGateway: Handler = (stream) => stream.respond({ ':status': 502 }, { endStream: true });
+const page =
+  (status: number): Handler =>
+  (stream) =>
+    stream.respond({ ':status': status }, { endStream: true });
+const badGateway = page(502);
 
 /** An etcd whose calls are first answered by these handlers, one for each call, and then succeed. */
 async function scripted(script: Record<string, Handler[]>, version = '3.7.0') {
@@ -55,6 +59,7 @@ it.each([
   ['a reset stream', reset(constants.NGHTTP2_INTERNAL_ERROR), 'UNAVAILABLE unknown'],
   ['a lost connection', ((stream) => stream.session?.destroy()) as Handler, 'UNAVAILABLE unknown'],
   ["a proxy's error page", badGateway, 'UNAVAILABLE unknown'],
+  ["a proxy's size limit", page(413), 'RESOURCE_EXHAUSTED unknown'],
 ])('a write that meets %s has the right outcome', async (_, handler, expected) => {
   const { client } = await scripted({ Put: [handler] });
   const result = await client.put('k', 'v').then(

@@ -31,8 +31,8 @@ export interface ConnectionEvents {
   opened(): void;
   /** A call was refused because a limit was reached, and might be accepted now. */
   room(): void;
-  /** The server is stopping: it accepts no new calls on this connection. */
-  goaway(): void;
+  /** The server accepts no new calls on this connection. */
+  goaway(reason: string): void;
   /** Called once, whether the connection was ever open or not, after all its calls have failed. */
   closed(reason: CloseReason): void;
 }
@@ -135,7 +135,7 @@ export class Connection {
         if (isCurrent()) this.deps.events.opened();
       },
       progressed: () => this.progressed(),
-      goaway: () => this.deps.events.goaway(),
+      goaway: (reason) => this.deps.events.goaway(reason),
       closed: (end) => {
         if (!isCurrent()) return;
         if (end.maySpeakGrpc && this.options.transport === 'auto') this.transport = this.dial(true, end.error);

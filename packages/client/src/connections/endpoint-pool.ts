@@ -347,7 +347,7 @@ export class EndpointPool {
     const events = {
       opened,
       room: () => this.deps.onChange(),
-      goaway: () => this.retire(state, connection, 'the server is stopping'),
+      goaway: (reason: string) => this.retire(state, connection, reason),
       closed: (reason: CloseReason) => {
         this.lost(state, connection, reason);
         closed?.();

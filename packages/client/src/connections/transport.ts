@@ -79,7 +79,7 @@ export interface TransportEvents {
   /** Bytes have left, or calls have ended. */
   progressed(): void;
   /** The connection accepts no new calls. */
-  goaway(): void;
+  goaway(reason: string): void;
   /** The connection has failed, or never opened. It may be called more than once. */
   closed(end: SocketEnd): void;
 }

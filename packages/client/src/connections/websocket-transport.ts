@@ -45,7 +45,7 @@ export class WebSocketTransport implements Transport {
           pauseReading: () => this.socket.pauseReading(),
           resumeReading: () => this.socket.resumeReading(),
         },
-        events,
+        events: { goaway: () => events.goaway('the server is stopping') },
       },
       {
         maxFrameBytes: options.maxFrameBytes,

@@ -8,7 +8,7 @@ import {
   StatusCode,
   type StreamSink,
 } from '@understudy/protocol';
-import { statusError, unavailable } from './grpc-errors.js';
+import { httpError, statusError, unavailable } from './grpc-errors.js';
 
 export interface CallOwner {
   readonly maxMessageBytes: number;
@@ -92,12 +92,7 @@ export class GrpcCall {
     this.fields = headers;
     this.owner.received(1);
     if (this.isOver || 'grpc-status' in headers || headers['content-type']?.startsWith('application/grpc')) return;
-    const status = Number(headers[':status']);
-    const text = `the answer is HTTP ${status}, not gRPC`;
-    // As in gRPC's own clients: a proxy has no route for this method.
-    if (status === constants.HTTP_STATUS_NOT_FOUND)
-      this.end(statusError(this.path, `${StatusCode.UNIMPLEMENTED}`, text));
-    else this.end(unavailable(text, 'unknown'));
+    this.end(httpError(this.path, Number(headers[':status'])));
   }
 
   private onData(chunk: Buffer): void {

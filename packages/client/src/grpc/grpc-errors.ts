@@ -45,6 +45,16 @@ export function statusError(path: string, status: string, message: string): RpcE
   return new RpcError(meant, text, { outcome, retryable: meant === UNAVAILABLE || meant === DEADLINE_EXCEEDED });
 }
 
+/** The error for an answer that is not gRPC, as a proxy's own are. */
+export function httpError(path: string, status: number): RpcError {
+  const text = `the answer is HTTP ${status}, not gRPC`;
+  if (status === 404) return statusError(path, String(UNIMPLEMENTED), text);
+  if (status === 401) return new RpcError(StatusCode.UNAUTHENTICATED, text);
+  if (status === 403) return new RpcError(StatusCode.PERMISSION_DENIED, text);
+  if (status === 413) return new RpcError(RESOURCE_EXHAUSTED, `${text}: the request exceeds the size limit of a proxy`);
+  return unavailable(text, 'unknown');
+}
+
 export function unavailable(text: string, outcome: Outcome, cause?: unknown): RpcError {
   return new RpcError(UNAVAILABLE, text, { retryable: true, outcome, cause });
 }

@@ -47,7 +47,7 @@ export class GrpcTransport implements Transport {
     this.socket.prependListener('close', () => this.fail(undefined));
     this.http2.on('error', (error) => this.fail(error)).on('close', () => this.fail(undefined));
     this.http2.on('connect', () => void this.open());
-    this.http2.on('goaway', () => this.hasOpened && events.goaway());
+    this.http2.on('goaway', () => this.hasOpened && events.goaway('the server or a proxy is closing the connection'));
     this.http2.on('remoteSettings', ({ maxConcurrentStreams = MAX_CALLS }) => {
       this.maxCalls = Math.min(MAX_CALLS, Math.ceil(maxConcurrentStreams * (1 - RESERVED_STREAMS)));
     });
@@ -81,7 +81,7 @@ export class GrpcTransport implements Transport {
     if (this.isPinging || !this.session.acceptsCalls) return;
     this.isPinging = true;
     await this.session.unary(HealthService.methods.check, { service: '' }).catch((error: RpcError) => {
-      if (mayBeFromProxy(error)) this.retire();
+      if (mayBeFromProxy(error)) this.retire(error.text);
     });
     this.isPinging = false;
   }
@@ -110,16 +110,16 @@ export class GrpcTransport implements Transport {
   }
 
   private callEnded(error: RpcError | undefined): void {
-    if (this.session.lastId > MAX_CALLS_EVER) this.retire();
+    if (this.session.lastId > MAX_CALLS_EVER) this.retire('the connection has used up its stream ids');
     // A proxy keeps its connections open when its server is gone.
     else if (this.hasOpened && error !== undefined && mayBeFromProxy(error)) void this.ping();
     this.deps.events.progressed();
   }
 
-  private retire(): void {
+  private retire(reason: string): void {
     if (!this.session.acceptsCalls) return;
     this.http2.close();
-    this.deps.events.goaway();
+    this.deps.events.goaway(reason);
   }
 
   private fail(error: Error | undefined): void {
