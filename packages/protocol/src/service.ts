@@ -68,7 +68,9 @@ export const methods: readonly MethodDescriptor[] = /* @__PURE__ */ services.fla
   Object.values(service.methods),
 );
 
-const byPath: ReadonlyMap<string, MethodDescriptor> = /* @__PURE__ */ new Map(methods.map((m) => [m.path, m]));
+const byPath: ReadonlyMap<string, MethodDescriptor> = /* @__PURE__ */ new Map(
+  /* @__PURE__ */ methods.map((m) => [m.path, m]),
+);
 
 const byId: readonly (MethodDescriptor | undefined)[] = /* @__PURE__ */ (() => {
   const table: (MethodDescriptor | undefined)[] = Array(Math.max(...methods.map((m) => m.id)) + 1).fill(undefined);
@@ -77,7 +79,7 @@ const byId: readonly (MethodDescriptor | undefined)[] = /* @__PURE__ */ (() => {
 })();
 
 const byHttpPath: ReadonlyMap<string, MethodDescriptor> = /* @__PURE__ */ new Map(
-  methods.flatMap((m) => m.http.map(({ path }) => [path, m] as const)),
+  /* @__PURE__ */ methods.flatMap((m) => m.http.map(({ path }) => [path, m] as const)),
 );
 
 const OLD_REFLECTION = '/grpc.reflection.v1alpha.';
