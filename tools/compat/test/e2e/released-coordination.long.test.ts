@@ -8,7 +8,13 @@ const WITH_PROCESSES =
 
 /** By release: its files, and the tests that fail, which the upgrade notes explain. `released-programs` runs the last one's unit tests. */
 const SUITES: Readonly<Record<string, { files: string; differences: readonly string[] }>> = {
-  c6022d32: { files: `${WITH_PROCESSES}|client/test/lock`, differences: [] },
+  c6022d32: {
+    files: `${WITH_PROCESSES}|client/test/lock`,
+    differences: [
+      // It expects the older cluster to yield.
+      'packages/embedded/test/e2e/generations.long.test.ts: after two clusters have met, leaders and locks have higher tokens than either gave out',
+    ],
+  },
   '8026985c': {
     files: WITH_PROCESSES,
     differences: [
