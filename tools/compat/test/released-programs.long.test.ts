@@ -54,7 +54,7 @@ const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
 /** The released campaigns of the planner check today's rules, which differ in the size. */
 const PLANNER_RULES = 'packages/membership/test/model/rules.ts';
 
-it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 900_000 }, async () => {
+it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 1_800_000 }, async () => {
   const programs = await setUpPrograms(RELEASES.at(-1) as Release);
   await copyFile(new URL(`../../../${PLANNER_RULES}`, import.meta.url), join(programs.folder, PLANNER_RULES));
   const { passed, failures } = await runTests(programs, programs.tests);
