@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { freePorts, lacks, ServerProcess, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { Client, type ClientError } from '../../src/index.js';
+import { Client } from '../../src/index.js';
 
 function startProgram(program: string, ...args: string[]): ServerProcess {
   const process = new ServerProcess(program, args);
@@ -51,13 +51,10 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('etcd', () => {
   });
 
   it('never reports a write beyond its quota as not applied, since it may apply it', async () => {
-    const puts = Array.from({ length: 20 }, (_, n) => client.put(`full/${n}`, 'v'.repeat(1_000_000)));
-    const failures = (await Promise.allSettled(puts)).flatMap((put): ClientError[] =>
-      'reason' in put ? [put.reason] : [],
-    );
-    expect(new Set(failures.map(({ code, outcome }) => `${code} ${outcome}`))).toEqual(
-      new Set(['RESOURCE_EXHAUSTED unknown']),
-    );
+    const fill = async (): Promise<never> => {
+      for (;;) await client.put('full', 'v'.repeat(1_000_000));
+    };
+    await expect(fill()).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED', outcome: 'unknown' });
     await waitUntil('an alarm is disarmed', async () => (await client.maintenance.disarm()).alarms.length === 1);
     expect(String(execFileSync('etcdctl', [`--endpoints=${cluster.endpoints}`, 'alarm', 'list']))).toBe('');
   });

@@ -1,4 +1,5 @@
 // Mirrors between two real clusters, through what breaks on the way.
+import { once } from 'node:events';
 import { expectEventually, type TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Client, Mirror, type MirrorOptions, type MirrorProgress, op } from '../../src/index.js';
@@ -91,7 +92,8 @@ describeWays('a mirror', (way) => {
     await waitUntil('the copy is made', () => running.mirror.revision > 0, START_MS);
     const [member] = (clusters[0] as TestCluster).members;
     await write(5, 'second');
-    await member?.process.end('SIGKILL');
+    // A write that is sent before the client has noticed has an unknown outcome.
+    await Promise.all([once(source.connections, 'lost'), member?.process.end('SIGKILL')]);
     member?.process.start();
     const last = await write(10, 'third');
     await running.reached(last);
