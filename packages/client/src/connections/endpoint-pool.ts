@@ -64,7 +64,7 @@ export class EndpointPool {
   readonly tracker: LeaderTracker;
   readonly readers: Readers;
   readonly search: MemberSearch;
-  /** Of the last connection to the client's cluster. */
+  /** The kind of server that the latest connection to the client's cluster reached. */
   serverKind: 'understudy' | 'etcd' | undefined = undefined;
   private readonly deps: EndpointPoolDeps;
   private readonly options: ResolvedClientOptions;
