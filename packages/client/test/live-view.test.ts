@@ -1,7 +1,8 @@
 import { once } from 'node:events';
-import { etcdErrors } from '@understudy/protocol';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { etcdError, etcdErrors } from '@understudy/protocol';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Client, type LiveView, op } from '../src/index.js';
+import { WatchStream } from '../src/watch/watch-stream.js';
 import { eventually } from './eventually.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
@@ -78,6 +79,22 @@ it('a view connects to a recreated cluster of the same id only with the keys of 
   client.setEndpoints(next.endpoints);
   await once(view, 'connected');
   expect(contentOf(view)).toBe('a=new,b=new');
+});
+
+it('a view does not replay changes after a resumed watch has failed', async () => {
+  const view = await client.view('k');
+  await interrupt(view, () => other.put('elsewhere', ''));
+  const seen: string[] = [];
+  view.on('change', () => seen.push(contentOf(view)));
+  const answers = vi.spyOn(WatchStream.prototype, 'answer');
+  onTestFinished(() => answers.mockRestore());
+  await other.put('k', 'brief').then(() => other.delete('k'));
+  await eventually(() => seen.length === 2, 'both changes are shown');
+  (answers.mock.contexts.at(-1) as WatchStream).end(etcdError('permissionDenied'));
+  await once(view, 'connected');
+  await other.put('k', 'last');
+  await eventually(() => seen.includes('k=last'), 'it follows again');
+  expect(seen).toEqual(['k=brief', '', 'k=last']);
 });
 
 it('a view exposes the error of a refused watch, recovers, and disconnects when its client closes', async () => {

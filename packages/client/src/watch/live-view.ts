@@ -149,7 +149,7 @@ export class LiveView extends EventEmitter<LiveViewEvents> implements AsyncDispo
 
   // A cluster that was bootstrapped again may have the same id and a higher revision. Only its keys give it away.
   private async canResumeAt(revision: number | undefined): Promise<boolean> {
-    if (revision === undefined || this.history.aborted) return false;
+    if (revision === undefined || revision < this.shownRevision || this.history.aborted) return false;
     const { entries } = await this.read({ revision });
     return differences(this.entries, entries, revision).length === 0;
   }
