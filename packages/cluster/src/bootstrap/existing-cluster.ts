@@ -7,7 +7,7 @@ import { initialDirectoriesIn } from '../identity/initial-directories.js';
 import { sameUrls } from '../net/urls.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import type { Answer } from '../peers/discovery.js';
-import { formatId } from '../records/member-id.js';
+import { formatId, parseId } from '../records/member-id.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { ClusterError } from '../runtime/errors.js';
 import type { BootstrapOptions, Decision, MemberPlan, StandbyPlan, StartRefusal } from './decision.js';
@@ -33,7 +33,7 @@ function joinAsRegistered(registration: string, reports: readonly ClusterReport[
   if (registration === '') return null;
   for (const report of reports) {
     const own = report.members.find((member) => member.registration === registration && member.directoryId === '');
-    if (own !== undefined) return planJoin(Number.parseInt(own.id, 16), report);
+    if (own !== undefined) return planJoin(parseId(own.id), report);
   }
   return null;
 }
@@ -49,7 +49,7 @@ export function joinOrStandBy(reports: readonly ClusterReport[], options: Bootst
   if (vacant === undefined) return { kind: 'standby', cluster: reports[0] ?? null };
   const { own, report } = vacant;
   const fixed = options.fixedCluster;
-  const id = Number.parseInt(own.id, 16);
+  const id = parseId(own.id);
   const isFixed =
     fixed && report.clusterId === formatId(fixed.clusterId) && fixed.members.some((member) => member.id === id);
   return isFixed ? fixed.start(report) : planJoin(id, report);
@@ -66,7 +66,7 @@ export function planJoin(memberId: number, report: ClusterReport): MemberPlan {
   return {
     kind: bootstrap.length > 0 ? 'bootstrap' : 'join',
     memberId,
-    clusterId: Number.parseInt(report.clusterId, 16),
+    clusterId: parseId(report.clusterId),
     bootstrap,
     contacts: contactsIn(report),
     founders: initialDirectoriesIn(report),
@@ -74,7 +74,7 @@ export function planJoin(memberId: number, report: ClusterReport): MemberPlan {
 }
 
 export function contactsIn({ members }: ClusterReport): MemberPlan['contacts'] {
-  return members.map(({ id, isLearner, peerUrls }) => ({ id: Number.parseInt(id, 16), peerUrls, voter: !isLearner }));
+  return members.map(({ id, isLearner, peerUrls }) => ({ id: parseId(id), peerUrls, voter: !isLearner }));
 }
 
 /** The members that have this machine's URLs, each with the report that lists it. */

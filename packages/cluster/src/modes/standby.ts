@@ -8,6 +8,7 @@ import { readAddresses, writeAddresses } from '../identity/address-file.js';
 import { shareAddress } from '../identity/identity.js';
 import type { IdentityOptions, LocalMachine } from '../member/local-machine.js';
 import { standbyMoveRefusal } from '../peers/identity-messages.js';
+import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { withTimeout } from '../runtime/waiting.js';
 import { searchCluster } from '../standby/cluster-search.js';
@@ -91,7 +92,7 @@ async function run({ logger, endpoint }: LocalMachine, host: StandbyHost, loop: 
     if (activation === null) return { kind: 'stopped' };
     const { member, cluster } = activation;
     logger.info({ id: member.id, cluster: cluster.clusterId }, 'the cluster has made this machine a member');
-    return { kind: 'activated', plan: planJoin(Number.parseInt(member.id, 16), cluster) };
+    return { kind: 'activated', plan: planJoin(parseId(member.id), cluster) };
   } catch (error) {
     return { kind: 'failed', error };
   } finally {

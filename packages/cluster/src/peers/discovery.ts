@@ -8,6 +8,7 @@ import { asInitialDirectories } from '../identity/initial-directories.js';
 import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 import { type Dial, PLAIN_DIAL } from '../net/dial.js';
 import { causeOf, type Fetched, fetchAnswer } from '../net/fetch-json.js';
+import { isId } from '../records/member-id.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { type ClusterMemory, machineInHeaders, memoryInHeaders, type Responder } from './cluster-memory.js';
 import { askForSecret, SECRET_HEADER } from './secret-comparison.js';
@@ -169,11 +170,4 @@ function isTextList(value: unknown): value is string[] {
 
 function isText(value: unknown): value is string {
   return typeof value === 'string';
-}
-
-/** Whether the value is an id in the format of `formatId`. */
-function isId(value: unknown): value is string {
-  if (!isText(value) || !/^[0-9a-f]{16}$/.test(value)) return false;
-  const id = Number.parseInt(value, 16);
-  return id > 0 && Number.isSafeInteger(id);
 }

@@ -31,3 +31,15 @@ export function randomId(): number {
 export function formatId(id: number): string {
   return id.toString(16).padStart(16, '0');
 }
+
+/** The inverse of `formatId`. It does not validate the text: see `isId`. */
+export function parseId(text: string): number {
+  return Number.parseInt(text, 16);
+}
+
+/** Whether a value from another machine is the text form of an id. */
+export function isId(value: unknown): boolean {
+  if (typeof value !== 'string' || !/^[0-9a-f]{16}$/.test(value)) return false;
+  const id = parseId(value);
+  return id > 0 && Number.isSafeInteger(id);
+}

@@ -7,7 +7,7 @@
 import type { Policy, StandbyPurpose, StandbyView, Verdict } from '@understudy/membership';
 import type { KeptData } from '../identity/set-aside-data.js';
 import type { LocalMember } from '../member/local-member.js';
-import { formatId } from '../records/member-id.js';
+import { formatId, parseId } from '../records/member-id.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
 import type { StandbyRecord, StandbyReportRecord } from '../records/standby-record.js';
 import { RegistryWriter } from './registry-writer.js';
@@ -223,7 +223,7 @@ export class Registrar implements StandbyRegistry {
       return this.#remove(stream, 'refused', 'it is not authenticated: its registration stays');
     }
     try {
-      await this.forget([Number.parseInt(registration, 16)]);
+      await this.forget([parseId(registration)]);
       this.#remove(stream, 'left', 'it announced its shutdown');
     } catch (error) {
       this.#member.logger.warn({ err: error, registration }, 'could not forget a standby that left');
@@ -238,7 +238,7 @@ export class Registrar implements StandbyRegistry {
     const connected = stream !== undefined;
     return {
       ...{ name, peerUrls, clientUrls, zone, standbyOnly, protocol, connected, drained, failedActivations },
-      registrationId: Number.parseInt(registration, 16),
+      registrationId: parseId(registration),
       lastSeenMs: connected ? nowMs : Math.max(this.#heardAtMs.get(registration) ?? 0, this.#leadingSinceMs),
       reservation: reservation === null ? null : { ...reservation, purpose: reservation.purpose as StandbyPurpose },
       untrusted: this.#admission.trust.objection(record, stream?.evidence),

@@ -2,7 +2,7 @@
 
 import type { StandbyView } from '@understudy/membership';
 import type { KeptData } from '../identity/set-aside-data.js';
-import { formatId } from '../records/member-id.js';
+import { formatId, isId } from '../records/member-id.js';
 import type { StandbyReport } from '../records/standby-messages.js';
 import type { StandbyReportRecord } from '../records/standby-record.js';
 
@@ -58,8 +58,7 @@ export function sameReport(known: StandbyReportRecord, report: StandbyReportReco
 
 function refuse(raw: StandbyReport, clusterId: number): string | null {
   const { registration, peerUrls, clientUrls, minProtocol, maxProtocol } = raw;
-  const id = /^[0-9a-f]{16}$/.test(registration) ? Number.parseInt(registration, 16) : 0;
-  if (id === 0 || !Number.isSafeInteger(id)) return `"${registration.slice(0, 40)}" is not a valid registration`;
+  if (!isId(registration)) return `"${registration.slice(0, 40)}" is not a valid registration`;
   if (raw.clusterId !== 0 && raw.clusterId !== clusterId) {
     return `it is a standby of cluster ${formatId(raw.clusterId)}, and this is ${formatId(clusterId)}`;
   }

@@ -6,6 +6,7 @@
 
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
 import { proofOf } from '../peers/secret-proof.js';
+import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
 import { clusterOf, ReportExchange, type ReportStream } from './report-exchange.js';
@@ -79,7 +80,7 @@ export class RegistrationSession {
       ...{ name, zone, standbyOnly, peerUrls: [...peerUrls], clientUrls: [...clientUrls] },
       minProtocol: PROTOCOL_MIN,
       maxProtocol: PROTOCOL_MAX,
-      clusterId: Number.parseInt(this.#cluster.clusterId, 16),
+      clusterId: parseId(this.#cluster.clusterId),
       leaving: this.#owner.leaving === true,
       configIndex: this.#cluster.appliedIndex,
       ...(kept && { keptFolders: kept.names.join(' '), keptBytes: kept.bytes }),

@@ -5,7 +5,7 @@ import { type ConfState, decodeConfChange, isConfChange, nextConfState } from '@
 import type { DirectoryIdentity, WalLevel } from '@understudy/wal-level';
 import type { History, Identity } from '../../identity/identity.js';
 import type { InitialDirectories } from '../../identity/initial-directories.js';
-import { formatId } from '../../records/member-id.js';
+import { formatId, parseId } from '../../records/member-id.js';
 import type { KnownMembership } from '../../tables/has-left.js';
 import type { MemberState } from '../../tables/member-state.js';
 
@@ -38,8 +38,8 @@ export function historyOf({ members }: KnownMembership, configIndex: number, ori
   return {
     configIndex,
     origin,
-    isMember: (id) => members.get(Number.parseInt(id, 16)) !== undefined,
-    wasRemoved: (id) => members.wasRemoved(Number.parseInt(id, 16)),
+    isMember: (id) => members.get(parseId(id)) !== undefined,
+    wasRemoved: (id) => members.wasRemoved(parseId(id)),
   };
 }
 

@@ -10,6 +10,7 @@ import { destinationsOf } from '../../net/addresses.js';
 import { hostOf } from '../../net/urls.js';
 import { explainStandBy } from '../../peers/identity-messages.js';
 import type { PeerEndpoint } from '../../peers/peer-endpoint.js';
+import { parseId } from '../../records/member-id.js';
 import type { ClusterReport } from '../../records/member-view.js';
 import type { Dials, IdentityOptions } from '../local-machine.js';
 import { AddressPublisher, type AddressPublisherDeps } from './address-publisher.js';
@@ -194,14 +195,14 @@ export class RunningCheck implements Check {
     reports.sort((one, other) => other.appliedIndex - one.appliedIndex);
     const newest = reports.find(({ leaderId }) => leaderId !== '');
     const urls = new Map(newest?.members.map(({ id, peerUrls }) => [id, peerUrls[0]]));
-    const recordOf = (id: string) => member.state.members.get(Number.parseInt(id, 16));
+    const recordOf = (id: string) => member.state.members.get(parseId(id));
     for (const { machine, url } of allowed) {
       if (machine?.memberId === undefined) continue;
       urls.set(machine.memberId, recordOf(machine.memberId)?.peerUrls.includes(url) ? url : machine.peerUrl);
     }
     const found = new Map<number, string>();
     // Any machine could claim the id of a member that has no directory yet.
-    for (const [id, url] of urls) if (url && recordOf(id)?.directoryId) found.set(Number.parseInt(id, 16), url);
+    for (const [id, url] of urls) if (url && recordOf(id)?.directoryId) found.set(parseId(id), url);
     member.foundAt(found);
     // Members that were added meanwhile do not dial this one if they have another address for it, or have removed it.
     const unaware = reports.filter(
