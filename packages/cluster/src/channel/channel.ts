@@ -9,7 +9,7 @@ import { createHmac } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { WebSocket, WebSocketServer } from 'ws';
+import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
 import type { Dial } from '../net/dial.js';
 import { includesProof, newChallenge } from '../peers/secret-proof.js';
 import { deferred } from '../runtime/deferred.js';
@@ -57,8 +57,10 @@ export class Channel<Sent, Received> extends EventEmitter<{ message: [Received, 
     else socket.on('open', () => socket.send(this.#nonce));
   }
 
-  static dial<Sent, Received>(url: string, secret: Uint8Array, { tls }: Dial): Channel<Sent, Received> {
-    return new Channel(new WebSocket(url.replace(/^http/, 'ws'), { ...tls, ...SOCKET_OPTIONS }), secret, 'caller');
+  static dial<Sent, Received>(url: string, secret: Uint8Array, { tls, connect }: Dial): Channel<Sent, Received> {
+    // The cast is sound: `ws` accepts any duplex stream.
+    const options = { ...tls, ...SOCKET_OPTIONS, createConnection: connect } as ClientOptions;
+    return new Channel(new WebSocket(url.replace(/^http/, 'ws'), options), secret, 'caller');
   }
 
   /** Calls `onChannel` unless the request is not a valid upgrade. */

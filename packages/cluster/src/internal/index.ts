@@ -197,6 +197,7 @@ export { Registrar } from '../registry/registrar.js';
 export { StandbyAdmission } from '../registry/standby-admission.js';
 export type { StandbyRegistry } from '../registry/standby-registry.js';
 export { StandbyStream } from '../registry/standby-stream.js';
+export { startReplicaOn } from '../replica/start-replica.js';
 export type { Advice } from '../runtime/advice.js';
 export { deferred } from '../runtime/deferred.js';
 export { ClusterError, DirectoryError } from '../runtime/errors.js';

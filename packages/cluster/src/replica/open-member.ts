@@ -24,8 +24,8 @@ export async function openReplicaMember<State extends ReplicaState>(
   const { config, disk } = machine;
   const { dataDir } = config;
   const folders = dataDirectoryOf(dataDir);
-  await finishReplacement(dataDir);
-  await makeDirectory(folders.wal, dataDir);
+  await finishReplacement(dataDir, disk);
+  await makeDirectory(folders.wal, dataDir, disk);
   const check = await StartCheck.begin(machine);
   const found = await readDiskState(dataDir, disk);
   const decision = activation !== null && !found.hasLog ? activation : await newDecider(config, found)();
@@ -36,6 +36,7 @@ export async function openReplicaMember<State extends ReplicaState>(
   let syncs = 0;
   const wal: WalLevelDeps = {
     directory: folders.wal,
+    disk,
     onSync: () => {
       syncs += 1;
     },

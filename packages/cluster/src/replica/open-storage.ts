@@ -24,7 +24,7 @@ export async function openStorage<State extends ReplicaState>(
   rolledBack: string | null,
 ): Promise<OpenedLog & { readonly state: ClusterStateMachine<State> }> {
   const { config, logger } = machine;
-  const { dataDir } = config;
+  const { dataDir, disk } = config;
   const repair: LogRepairDeps = {
     logger,
     refuse: (damage) =>
@@ -39,12 +39,12 @@ export async function openStorage<State extends ReplicaState>(
       ...repair,
       open: (options) => WalLevel.open(wal, options),
       readApplied: () => readDurable(config),
-      findKnown: async () => (await readKnownMembers(dataDirectoryOf(dataDir).member)) ?? NOBODY,
+      findKnown: async () => (await readKnownMembers(dataDirectoryOf(dataDir).member, disk)) ?? NOBODY,
     }));
   let state: ClusterStateMachine<State> | undefined;
   try {
     const opened = created ?? (await resumeLog(machine, log, rolledBack));
-    state = await ClusterStateMachine.open(config.state, dataDirectoryOf(dataDir).state);
+    state = await ClusterStateMachine.open(config.state, dataDirectoryOf(dataDir).state, disk);
     const match = matchLogAndState(log, state.durable);
     if (match.kind === 'log-behind') await refetchLog(repair, opened, state.durable, match.damage);
     // An empty state is replaced by the snapshot of a peer.
@@ -63,8 +63,8 @@ export function stateBehindError(dataDir: string, damage: string): DirectoryErro
   );
 }
 
-async function readDurable({ state: factory, dataDir }: ReplicaConfig): Promise<SnapshotMeta> {
-  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state);
+async function readDurable({ state: factory, dataDir, disk }: ReplicaConfig): Promise<SnapshotMeta> {
+  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state, disk);
   await state.close();
   return state.durable;
 }

@@ -1,9 +1,12 @@
 /** The options of a replica, with their defaults and checks. */
 
+import { once } from 'node:events';
+import type { Server } from 'node:net';
 import { resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { inspect } from 'node:util';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';
+import { type Disk, systemDisk } from '@understudy/store';
 import { definedSettings, faultOfPolicy } from '../ladder/current-policy.js';
 import type { MemberSettings } from '../member/local-member.js';
 import type { Dial, DialTls } from '../net/dial.js';
@@ -60,13 +63,30 @@ export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
   readonly logger?: ReplicaLogger;
 }
 
+/** The disk and the network of a replica. The simulator supplies its own. */
+export interface ReplicaEnvironment {
+  readonly disk: Disk;
+  readonly network: Pick<Dial, 'connect'> & {
+    /** Resolves when the server accepts connections. */
+    readonly listen: (server: Server, address: ReplicaConfig['address']) => Promise<unknown>;
+  };
+}
+
+export const SYSTEM_ENVIRONMENT: ReplicaEnvironment = {
+  disk: systemDisk,
+  network: { connect: undefined, listen: (server, address) => once(server.listen(address), 'listening') },
+};
+
 export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extends MemberSettings {
   readonly url: string;
   /** Sorted. */
   readonly peers: readonly string[];
   readonly secret: Uint8Array;
   readonly state: StateFactory<State>;
-  readonly listen: { readonly host: string; readonly port: number };
+  readonly disk: Disk;
+  /** The address to bind. */
+  readonly address: { readonly host: string; readonly port: number };
+  readonly listen: ReplicaEnvironment['network']['listen'];
   readonly dial: Dial;
   readonly logger: Logger;
 }
@@ -78,7 +98,10 @@ const MIN_SECRET_BYTES = 16;
 const MAX_LABEL_CHARACTERS = 100;
 
 /** Throws `invalid-argument`. */
-export function resolveOptions<State extends ReplicaState>(options: ReplicaOptions<State>): ReplicaConfig<State> {
+export function resolveOptions<State extends ReplicaState>(
+  options: ReplicaOptions<State>,
+  { disk, network } = SYSTEM_ENVIRONMENT,
+): ReplicaConfig<State> {
   const storage = resolveStorage(options);
   const {
     directory: _directory,
@@ -115,8 +138,10 @@ export function resolveOptions<State extends ReplicaState>(options: ReplicaOptio
     policySettings: { activeSize: DEFAULT_VOTERS, ...checkedPolicy(policy, basis) },
     name: label,
     zone: checkedLabel('zone', zone),
-    listen: { host: listen?.host ?? hostOf(url), port: listen?.port ?? Number(url.split(':').at(-1)) },
-    dial: { tls: checkedTls(tls, url), connect: undefined },
+    disk,
+    listen: network.listen,
+    address: { host: listen?.host ?? hostOf(url), port: listen?.port ?? Number(url.split(':').at(-1)) },
+    dial: { tls: checkedTls(tls, url), connect: network.connect },
     heartbeatIntervalMs: checkedInteger('heartbeatIntervalMs', heartbeatIntervalMs, 1),
     electionTimeoutMs: checkedInteger('electionTimeoutMs', electionTimeoutMs, 5 * heartbeatIntervalMs),
     logger: checkedLogger(logger ?? defaultLogger(label)),

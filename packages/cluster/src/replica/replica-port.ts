@@ -1,5 +1,4 @@
 /** The one port of a replica. It stays bound while the machine changes its role. */
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Upgrade } from '../channel/channel.js';
@@ -30,14 +29,14 @@ export class ReplicaPort extends PeerEndpoint<PortMember> {
   }
 
   async listen(): Promise<void> {
-    const { listen, logger } = this.#config;
+    const { address, listen, logger } = this.#config;
     try {
-      await once(this.#server.listen(listen), 'listening');
+      await listen(this.#server, address);
     } catch (cause) {
       const { code, message } = cause as NodeJS.ErrnoException;
       throw new ClusterError(
         code === 'EADDRINUSE' ? 'in-use' : 'invalid-argument',
-        `cannot listen on ${listen.host}, port ${listen.port}: ${message}`,
+        `cannot listen on ${address.host}, port ${address.port}: ${message}`,
         { cause },
       );
     }

@@ -1,7 +1,6 @@
 /** Connects a replica's port, its modes and its calls. */
 
 import type { PolicySettings } from '@understudy/membership';
-import { systemDisk } from '@understudy/store';
 import { toClusterError } from '../channel/to-cluster-error.js';
 import { SetAsideData } from '../identity/set-aside-data.js';
 import { SurveyLoop } from '../identity/survey-loop.js';
@@ -16,7 +15,15 @@ import { Calls } from './calls.js';
 import { newDecider } from './decide-start.js';
 import type { ReplicaMachine, ReplicaMember } from './member-mode.js';
 import { openReplicaMember } from './open-member.js';
-import { checkedUrl, MAX_INTEGER, type ReplicaConfig, type ReplicaOptions, resolveOptions } from './options.js';
+import {
+  checkedUrl,
+  MAX_INTEGER,
+  type ReplicaConfig,
+  type ReplicaEnvironment,
+  type ReplicaOptions,
+  resolveOptions,
+  SYSTEM_ENVIRONMENT,
+} from './options.js';
 import type { CallOptions, Explanation, Members, Replica, ReplicaStatus } from './replica.js';
 import { ReplicaPort } from './replica-port.js';
 import { openReplicaStandby, type ReplicaStandby } from './standby-mode.js';
@@ -28,10 +35,15 @@ const LEAVE_TIMEOUT_MS = 60_000;
  * Resolves when the port and the directory are open, and does not wait for the cluster: see `ready`. If it rejects, with
  * ClusterError, nothing is left open.
  */
-export async function startReplica<State extends ReplicaState>(
+export function startReplica<State extends ReplicaState>(options: ReplicaOptions<State>): Promise<Replica<State>> {
+  return startReplicaOn(SYSTEM_ENVIRONMENT, options);
+}
+
+export async function startReplicaOn<State extends ReplicaState>(
+  environment: ReplicaEnvironment,
   options: ReplicaOptions<State>,
 ): Promise<Replica<State>> {
-  const replica = new RunningReplica(resolveOptions(options));
+  const replica = new RunningReplica(resolveOptions(options, environment));
   await replica.start();
   return replica;
 }
@@ -175,15 +187,15 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
 }
 
 function replicaMachine<State extends ReplicaState>(config: ReplicaConfig<State>): ReplicaMachine<State> {
-  const { dataDir, url, peers, logger, dial, electionTimeoutMs } = config;
+  const { dataDir, url, peers, logger, disk, dial, electionTimeoutMs } = config;
   const namedUrls = peers.filter((peer) => peer !== url);
   return {
     config,
     logger,
-    disk: systemDisk,
+    disk,
     endpoint: new ReplicaPort(config),
     dials: () => ({ peer: dial, client: dial }),
-    setAside: new SetAsideData(dataDir, systemDisk),
+    setAside: new SetAsideData(dataDir, disk),
     surveys: new SurveyLoop((err) => logger.error({ err }, 'could not check the other machines')),
     options: {
       dataDir,

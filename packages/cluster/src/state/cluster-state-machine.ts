@@ -7,6 +7,7 @@ import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import type { Command, StagedSnapshot, StateMachine, StateSnapshot } from '@understudy/raft-node';
+import { type Disk, systemDisk } from '@understudy/store';
 import type { AutomationTable } from '../tables/automation-table.js';
 import { applyChange, type ClusterTables } from '../tables/conf-changes.js';
 import type { MemberState } from '../tables/member-state.js';
@@ -64,9 +65,10 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   static async open<State extends ReplicaState>(
     factory: StateFactory<State>,
     folder: string,
+    disk: Disk = systemDisk,
   ): Promise<ClusterStateMachine<State>> {
-    const snapshots = await SnapshotFiles.open(join(folder, 'snapshots'));
-    const opened = await openDatabase(factory, join(folder, 'data'));
+    const snapshots = await SnapshotFiles.open(join(folder, 'snapshots'), disk);
+    const opened = await openDatabase(factory, join(folder, 'data'), disk);
     try {
       return new ClusterStateMachine(opened, snapshots, new CheckpointTables(await opened.database.checkpoint()));
     } catch (error) {

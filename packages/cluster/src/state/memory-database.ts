@@ -4,9 +4,8 @@
  *   crc32c of the rest u32 | length of the checkpoint u32 | checkpoint | state
  */
 
-import { copyFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { crc32c, systemDisk } from '@understudy/store';
+import { crc32c, type Disk, systemDisk } from '@understudy/store';
 import type { DatabaseState, LoggedCommand, MemoryState } from './contracts.js';
 
 const LENGTH_AT = 4;
@@ -15,19 +14,22 @@ const HEADER_BYTES = 8;
 export class MemoryDatabase implements DatabaseState {
   readonly #state: MemoryState;
   readonly #file: string;
+  readonly #disk: Disk;
   #checkpoint: Uint8Array | null = null;
 
-  private constructor(state: MemoryState, file: string) {
+  private constructor(state: MemoryState, file: string, disk: Disk) {
     this.#state = state;
     this.#file = file;
+    this.#disk = disk;
   }
 
   /** A damaged file counts as an empty state, and a copy of it is kept. */
-  static async open(state: MemoryState, directory: string): Promise<MemoryDatabase> {
+  static async open(state: MemoryState, directory: string, disk: Disk = systemDisk): Promise<MemoryDatabase> {
     const file = join(directory, 'memory');
-    const database = new MemoryDatabase(state, file);
-    const image = await systemDisk.read(file);
-    if (image !== null && !database.#load(Buffer.from(image))) await copyFile(file, `${file}.damaged`);
+    const database = new MemoryDatabase(state, file, disk);
+    const image = await disk.read(file);
+    if (image !== null && !database.#load(Buffer.from(image)))
+      await disk.write(`${file}.damaged`, image, { sync: true });
     return database;
   }
 
@@ -41,7 +43,7 @@ export class MemoryDatabase implements DatabaseState {
     const image = Buffer.concat([Buffer.alloc(HEADER_BYTES), checkpoint, state]);
     image.writeUInt32LE(checkpoint.length, LENGTH_AT);
     image.writeUInt32LE(crc32c(image.subarray(LENGTH_AT)));
-    await systemDisk.write(this.#file, image, { sync: true });
+    await this.#disk.write(this.#file, image, { sync: true });
     this.#checkpoint = checkpoint;
   }
 
@@ -49,17 +51,23 @@ export class MemoryDatabase implements DatabaseState {
     return this.#checkpoint;
   }
 
-  backup(file: string): Promise<void> {
-    return copyFile(this.#file, file);
+  async backup(file: string): Promise<void> {
+    await this.#disk.write(file, await this.#read(this.#file), { sync: true });
   }
 
   async install(file: string): Promise<void> {
-    if (!this.#load(await readFile(file))) throw new Error(`the snapshot ${file} is damaged`);
-    await systemDisk.rename(file, this.#file);
+    if (!this.#load(await this.#read(file))) throw new Error(`the snapshot ${file} is damaged`);
+    await this.#disk.rename(file, this.#file);
   }
 
   close(): void {
     // No file stays open.
+  }
+
+  async #read(file: string): Promise<Buffer> {
+    const image = await this.#disk.read(file);
+    if (image === null) throw new Error(`the file ${file} is missing`);
+    return Buffer.from(image.buffer, image.byteOffset, image.length);
   }
 
   /** Returns false if the image is damaged. */

@@ -1,7 +1,7 @@
 /** Calls the user's factory, and checks what it returns. */
 
 import { types } from 'node:util';
-import { systemDisk } from '@understudy/store';
+import type { Disk } from '@understudy/store';
 import { invalidArgument } from '../runtime/errors.js';
 import type { DatabaseState, ReplicaState, StateFactory } from './contracts.js';
 import { MemoryDatabase } from './memory-database.js';
@@ -18,11 +18,12 @@ export interface OpenedState<State> {
 export async function openDatabase<State extends ReplicaState>(
   factory: StateFactory<State>,
   directory: string,
+  disk: Disk,
 ): Promise<OpenedState<State>> {
-  await systemDisk.makeFolder(directory);
+  await disk.makeFolder(directory);
   const state = await factory(directory);
   checkMethods(Object(state));
-  return { state, database: 'commit' in state ? state : await MemoryDatabase.open(state, directory) };
+  return { state, database: 'commit' in state ? state : await MemoryDatabase.open(state, directory, disk) };
 }
 
 function checkMethods(state: Record<string, unknown>): void {
