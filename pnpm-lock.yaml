@@ -763,6 +763,9 @@ importers:
       '@understudy/backup':
         specifier: workspace:*
         version: link:../../packages/backup
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@understudy/data-dir':
         specifier: workspace:*
         version: link:../../packages/data-dir
