@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { answerForSecret, askForSecret } from '@understudy/cluster/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterSecret, secretsIn } from '../src/config/cluster-secret.js';
 import { secretWarnings } from '../src/config/config-warnings.js';
@@ -63,26 +62,5 @@ describe('a list', () => {
     [`base64:${A}!`, /line 2 of .* is not valid base64/],
   ])('is refused with the cause (%#)', (lines, cause) => {
     expect(() => read(`${HEADER}\n${lines}`)).toThrow(cause);
-  });
-});
-
-describe('comparing secrets', () => {
-  const secrets = (letters: string) => [...letters].map((letter) => Buffer.from(letter));
-
-  it.each([
-    ['', '', false],
-    ['ab', 'cb', false],
-    ['a', 'b', true],
-    ['a', '', true],
-    ['', 'a', true],
-  ])('"%s" with "%s" finds a mismatch: %s', (own, other, expected) => {
-    const question = askForSecret(secrets(own));
-    expect(question.isMismatch(answerForSecret(secrets(other), question.header))).toBe(expected);
-  });
-
-  it('accepts neither an earlier answer nor its own proof', () => {
-    const question = askForSecret(secrets('a'));
-    expect(question.isMismatch(answerForSecret(secrets('a'), askForSecret(secrets('a')).header))).toBe(true);
-    expect(question.isMismatch(question.header.split('.')[1])).toBe(true);
   });
 });

@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { libraryLogger } from '@understudy/cluster/internal';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveFlags } from '../src/config/config.js';
@@ -38,17 +37,6 @@ describe('the log', () => {
     const [one, two] = files.map((file) => readFileSync(file, 'utf8'));
     expect(one).toMatch(/DEBUG: hello \{"text":"before"\}\n.*DEBUG: hello \{"text":"after"\}\n$/);
     expect(two).toBe(one);
-  });
-
-  it('has the text of an error that a library reports, as etcd has', () => {
-    const file = join(directory, 'library');
-    const logger = libraryLogger(createLogger('n1', 'info', 'json', [file]));
-    for (const level of ['warn', 'error'] as const) logger[level]('no luck', { error: new Error('broken'), peer: 7 });
-    const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
-    const [warning, failure] = lines.map((line) => JSON.parse(line));
-    expect(warning).toMatchObject({ error: 'broken', peer: '0000000000000007' });
-    expect(warning).not.toHaveProperty('stacktrace');
-    expect(failure).toMatchObject({ error: 'broken', stacktrace: expect.stringContaining('logger.test') });
   });
 
   it.each(['json', 'pretty'] as const)('has no control character of a user, in the format %s', (format) => {

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { directoryWith } from '../../cluster/test/files.js';
 import { archiveMember, isUnused, openDataDirectory, refuseEtcdDirectory } from '../src/data-directory.js';
 
 let directory: string;
@@ -66,4 +67,9 @@ it('only the oldest archive is deleted, and only after a newer one is in place',
   await put('member', 'data');
   await archiveMember(directory, 3);
   expect((await readdir(directory)).sort()).toEqual([...others, archiveName(3)]);
+});
+
+it('a directory whose only copy is the former member is not opened', async () => {
+  const path = await directoryWith({ 'member.former/data': 'old' });
+  await expect(openDataDirectory(path)).rejects.toThrow('is the only copy');
 });

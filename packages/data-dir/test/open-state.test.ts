@@ -4,8 +4,8 @@ import { dataDirectoryOf } from '@understudy/cluster/internal';
 import { StateDirectory } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
 import { expect, it } from 'vitest';
+import { addFiles, directoryWith, filesIn } from '../../cluster/test/files.js';
 import { openState } from '../src/open-state.js';
-import { addFiles, directoryWith, filesIn } from './files.js';
 
 const KEPT = '000001.kept.log';
 const logger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -2,10 +2,10 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { MemberRecord } from '@understudy/state-machine';
 import { expect, it } from 'vitest';
+import { directoryWith, filesIn } from '../../cluster/test/files.js';
 import { isUnused } from '../src/data-directory.js';
 import { clusterFromFlags, namedMembers } from '../src/initial-cluster.js';
 import { restoreFounder } from '../src/restore-founder.js';
-import { directoryWith, filesIn } from './files.js';
 import { smallSnapshot } from './small-snapshot.js';
 
 const initialCluster = namedMembers('a=http://127.0.0.1:1', false);

@@ -1,8 +1,8 @@
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { addFiles, directoryWith, filesIn } from '../../cluster/test/files.js';
 import { openRestorePlace, refuseRunningRestore } from '../src/restore-place.js';
-import { addFiles, directoryWith, filesIn } from './files.js';
 import { holdRestore } from './held-restore.js';
 
 it('a restore deletes only the leftovers of restores to the same directory', async () => {

@@ -1,7 +1,6 @@
 // Machines lose their disks and start again. No empty store may serve under the identity of a cluster that had data.
 import { readdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { memoryHeaders } from '@understudy/cluster/internal';
 import { recoverSurvivor } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
@@ -116,7 +115,7 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
     const founder = (await fetch(wiped.peerUrl)).headers.get('understudy-founder') ?? '';
     await wipe(wiped);
     // Stands in for the machine that answers, and never hears of the cluster.
-    const headers = memoryHeaders({ kind: 'none', registration: founder });
+    const headers = { 'understudy-cluster': 'none', 'understudy-founder': founder };
     const answering = createServer((_, response) => response.writeHead(404, headers).end());
     answering.listen(Number(new URL(wiped.peerUrl).port), '127.0.0.1');
     start(first);

@@ -1,7 +1,7 @@
-import { StandbyLoop, type StandbyMachine } from '@understudy/cluster/internal';
-import { newStandbyInfo } from '@understudy/data-dir';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createLogger } from '../src/telemetry/logger.js';
+import { newStandbyInfo } from '../src/directory/standby-info.js';
+import { StandbyLoop, type StandbyMachine } from '../src/standby/standby-loop.js';
+import { spyLogger } from './fixtures.js';
 
 it.each([
   ['none answers', 0],
@@ -20,7 +20,7 @@ it.each([
     const asked: (readonly string[])[] = [];
     const loop = new StandbyLoop(
       {
-        logger: createLogger('s', 'silent', 'json'),
+        logger: spyLogger(),
         link: () => Promise.reject(new Error('nobody leads')),
         save: async () => undefined,
         find: async (urls) => {
@@ -59,7 +59,7 @@ it.each([
       if (++searches > 3) loop.stop();
       return [recovered];
     };
-    const logger = createLogger('s', 'silent', 'json');
+    const logger = spyLogger();
     const link = () => Promise.reject(new Error('nobody leads'));
     const loop: StandbyLoop = new StandbyLoop(
       { logger, link, find, save: async () => undefined },
@@ -79,8 +79,7 @@ it.each([
   onTestFinished(() => void vi.useRealTimers());
   const cluster = { clusterId: '9', members: [], leaderId: '', appliedIndex: 1 };
   const machine = { peerUrls: [], formerIds: [], join: ['http://b:2379'] } as unknown as StandbyMachine;
-  const logger = createLogger('s', 'silent', 'json');
-  const warn = vi.spyOn(logger, 'warn');
+  const logger = spyLogger();
   let rounds = 0;
   const find = async (urls: readonly string[]) => {
     if (urls.length === 0) return [];
@@ -92,5 +91,5 @@ it.each([
   const deps = { logger, link, find, save: async () => undefined };
   const loop: StandbyLoop = new StandbyLoop(deps, machine, newStandbyInfo(cluster));
   await loop.run();
-  expect(warn).toHaveBeenCalledTimes(warnings);
+  expect(logger.warn).toHaveBeenCalledTimes(warnings);
 });

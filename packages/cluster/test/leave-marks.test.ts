@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { LadderTable, MemberTable, newMemberRecord, StandbyTable } from '../src/index.js';
+import { newMemberRecord } from '../src/records/member-record.js';
+import { AutomationTable } from '../src/tables/automation-table.js';
+import { MemberTable } from '../src/tables/member-table.js';
+import { StandbyTable } from '../src/tables/standby-table.js';
 
 const MARK = { bootCount: 2, sinceMs: 1_000, untilMs: 31_000, stops: true };
 const RECORD = newMemberRecord({ id: 7, peerUrls: ['http://a:2380'], registration: '00000000000000a1' });
@@ -10,14 +13,14 @@ function withMember(): MemberTable {
   return members;
 }
 
-function reopened(ladder: LadderTable): LadderTable {
-  const again = new LadderTable();
+function reopened(ladder: AutomationTable): AutomationTable {
+  const again = new AutomationTable();
   for (const write of ladder.takeWrites()) if (write.type === 'put') again.load(write);
   return again;
 }
 
 it('the request to leave is stored for members only, until it is cleared or the member is gone', () => {
-  const ladder = new LadderTable();
+  const ladder = new AutomationTable();
   expect(ladder.setLeave({ id: 8, mark: MARK }, withMember())).toEqual({ ok: false, reason: 'unknown-member' });
   ladder.setLeave({ id: 7, mark: MARK }, withMember());
   expect(reopened(ladder).leaveOf(7)).toEqual(MARK);

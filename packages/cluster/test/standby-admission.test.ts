@@ -1,9 +1,11 @@
 import { EventEmitter } from 'node:events';
-import { StandbyAdmission } from '@understudy/cluster/internal';
 import type { Policy } from '@understudy/membership';
-import { MemberTable, newMemberRecord, StandbyTable } from '@understudy/state-machine';
 import { afterEach, expect, it, vi } from 'vitest';
-import type { Member } from '../src/member/member.js';
+import type { LocalMember } from '../src/member/local-member.js';
+import { newMemberRecord } from '../src/records/member-record.js';
+import { StandbyAdmission } from '../src/registry/standby-admission.js';
+import { MemberTable } from '../src/tables/member-table.js';
+import { StandbyTable } from '../src/tables/standby-table.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -12,8 +14,8 @@ it('a leader that loses ticks in pauses still believes the machine of a silent m
   members.put(newMemberRecord({ id: 2, name: 'n2', peerUrls: ['http://n2:2380'], directoryId: 'lost' }));
   let answeredMs = 300;
   const node = Object.assign(new EventEmitter(), { status: () => ({ peers: [{ id: 2, answeredMs }] }) });
-  const state = { members, standbys: new StandbyTable(), mvcc: { auth: { enabled: false } } };
-  const member = { node, state, config: { heartbeatIntervalMs: 100, clusterSecret: null } } as unknown as Member;
+  const state = { members, standbys: new StandbyTable() };
+  const member = { node, state, config: { heartbeatIntervalMs: 100 } } as unknown as LocalMember;
   const admission = new StandbyAdmission(
     member,
     () => ({ activeSize: 3, paused: false, standbySyncIntervalMs: 5000 }) as Policy,

@@ -1,18 +1,17 @@
-import {
-  type Acknowledged,
-  findRollback,
-  findRollbackInReports,
-  IncarnationHistory,
-} from '@understudy/cluster/internal';
-import { type ClusterReport, formatId, type Incarnation } from '@understudy/state-machine';
 import type { LifeClaim, PeerHello } from '@understudy/transport-ws';
 import { describe, expect, it } from 'vitest';
-import type { Logger } from '../src/telemetry/logger.js';
+import type { Acknowledged } from '../src/identity/identity.js';
+import { findRollbackInReports } from '../src/peers/incarnation.js';
+import { findRollback, IncarnationHistory } from '../src/peers/incarnation-history.js';
+import { formatId } from '../src/records/member-id.js';
+import type { Incarnation } from '../src/records/member-record.js';
+import type { ClusterReport } from '../src/records/member-view.js';
+import type { Logger } from '../src/runtime/logger.js';
 
 type Claim = LifeClaim & { readonly bootCount: number };
 
-const warnings: object[] = [];
-const logger = { warn: (fields: object) => void warnings.push(fields) } as Pick<Logger, 'warn'>;
+const warnings: unknown[] = [];
+const logger = { warn: (fields: unknown) => void warnings.push(fields) } as Pick<Logger, 'warn'>;
 
 const OPENED: Claim = {
   bootCount: 5,

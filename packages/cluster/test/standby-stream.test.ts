@@ -1,9 +1,11 @@
-import { proofOf, StandbyStream } from '@understudy/cluster/internal';
-import { StandbyReport } from '@understudy/protocol';
 import { expect, it } from 'vitest';
+import { proofOf } from '../src/peers/secret-proof.js';
+import type { StandbyReport } from '../src/records/standby-messages.js';
+import { StandbyStream } from '../src/registry/standby-stream.js';
+import { standbyReport } from './fixtures.js';
 
 const SECRET = Buffer.from('a secret that is long enough');
-const REPORT = StandbyReport.create({ registration: '00000000000000aa', peerUrls: ['http://s:2380'], clusterId: 7 });
+const REPORT = standbyReport();
 
 function challenged(): { stream: StandbyStream; proof: Uint8Array } {
   const stream = new StandbyStream({ send: () => true, end: () => undefined }, false);

@@ -9,7 +9,7 @@ type Files = Record<string, string>;
 
 /** The directory is deleted when the test ends. */
 export async function directoryWith(files: Files): Promise<string> {
-  const { path, remove } = await makeScratchDirectory('data-dir');
+  const { path, remove } = await makeScratchDirectory('files');
   onTestFinished(remove);
   await addFiles(path, files);
   return path;

@@ -1,16 +1,13 @@
-import { Alarms, type ExecuteActionDeps, executeAction } from '@understudy/cluster/internal';
 import type { Action, CheckResult } from '@understudy/membership';
 import { type ConfChange, ConfChangeType } from '@understudy/raft-core';
-import {
-  decodeConfChangeContext,
-  LadderTable,
-  type MemberRecord,
-  MemberTable,
-  newMemberRecord,
-  type StandbyReportRecord,
-  StandbyTable,
-} from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
+import { Alarms, type ExecuteActionDeps, executeAction } from '../src/ladder/execute-action.js';
+import { decodeConfChangeContext } from '../src/records/conf-change-context.js';
+import { type MemberRecord, newMemberRecord } from '../src/records/member-record.js';
+import type { StandbyReportRecord } from '../src/records/standby-record.js';
+import { AutomationTable } from '../src/tables/automation-table.js';
+import { MemberTable } from '../src/tables/member-table.js';
+import { StandbyTable } from '../src/tables/standby-table.js';
 
 const AT = { term: 3, configIndex: 9, text: 'a text' };
 const STANDBY: StandbyReportRecord = {
@@ -46,7 +43,7 @@ function begin(cluster: Cluster = {}): { deps: ExecuteActionDeps; changes: ConfC
   for (const id of [1, 2, 3]) members.put(newMemberRecord({ id, peerUrls: [`http://m${id}:1`], promotion: 'join' }));
   const standbys = new StandbyTable();
   standbys.register({ standbys: [STANDBY] }, members);
-  const state = { members, standbys, ladder: new LadderTable() };
+  const state = { members, standbys, ladder: new AutomationTable() };
   const member = { node, config: { electionTimeoutMs: 1000, heartbeatIntervalMs: 1 }, state };
   const registry = { views: () => [{ registrationId: 7, untrusted: cluster.untrusted }] };
   return {

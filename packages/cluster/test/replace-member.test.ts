@@ -1,10 +1,10 @@
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type DataDirectory, replaceMember } from '@understudy/cluster/internal';
-import { closeStore } from '@understudy/state-machine';
+import { promisify } from 'node:util';
 import { type Disk, systemDisk } from '@understudy/store';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { finishReplacement, installCopy, lockMember, openDataDirectory } from '../src/data-directory.js';
+import { type DataDirectory, finishReplacement, installCopy, lockMember } from '../src/directory/data-directory.js';
+import { replaceMember } from '../src/directory/replace-member.js';
 import { addFiles, directoryWith, filesIn } from './files.js';
 
 const OLD = { 'member/data': 'old' };
@@ -34,7 +34,7 @@ it('a locked member is not replaced, and the copy that the holder builds stays',
   const files = { ...OLD, 'member.building/data': 'new' };
   const path = await directoryWith(files);
   const log = await systemDisk.openStore(join(path, 'member/wal/log'));
-  onTestFinished(() => closeStore(log));
+  onTestFinished(() => promisify(log.close).call(log));
   await expect(replaceMember(path, change)).rejects.toMatchObject({ code: 'locked' });
   expect(await filesIn(path)).toMatchObject(files);
 });
@@ -53,7 +53,7 @@ it.each([
 it('the former member is not deleted if it is the only copy', async () => {
   const files = { 'member.former/data': 'old' };
   const path = await directoryWith(files);
-  await expect(openDataDirectory(path)).rejects.toThrow('is the only copy');
+  await expect(finishReplacement(path)).rejects.toThrow('is the only copy');
   expect(await filesIn(path)).toEqual(files);
 });
 

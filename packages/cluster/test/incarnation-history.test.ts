@@ -1,11 +1,12 @@
 // Any history of a member and of one that watches it: the honest are never accused, and who was put back is found out
 // wherever something was seen of what it forgot.
 
-import { type Acknowledged, IncarnationHistory } from '@understudy/cluster/internal';
-import { type Incarnation, newerIncarnation } from '@understudy/state-machine';
 import type { PeerHello } from '@understudy/transport-ws';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { Acknowledged } from '../src/identity/identity.js';
+import { IncarnationHistory } from '../src/peers/incarnation-history.js';
+import { type Incarnation, newerIncarnation } from '../src/records/member-record.js';
 
 /** What is on a member's disk. */
 interface Disk {

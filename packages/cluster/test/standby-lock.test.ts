@@ -1,6 +1,6 @@
 import { type Disk, StoreError, systemDisk } from '@understudy/store';
 import { expect, it, onTestFinished } from 'vitest';
-import { lockStandby } from '../src/data-directory.js';
+import { lockStandby } from '../src/directory/standby-lock.js';
 import { directoryWith, filesIn } from './files.js';
 
 const CORRUPT = { 'standby-lock/CURRENT': 'garbage' };
