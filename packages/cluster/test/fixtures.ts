@@ -1,10 +1,15 @@
 /** Records and messages for tests. Member N is named `nN`, and has the peer URL `http://nN:2380`. */
-import { vi } from 'vitest';
+import { type Mock, vi } from 'vitest';
 import { formatId } from '../src/records/member-id.js';
 import type { ClusterReport, MemberView } from '../src/records/member-view.js';
 import type { StandbyReport } from '../src/records/standby-messages.js';
 
-export const spyLogger = () => ({ debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() });
+export const spyLogger = (): Record<'debug' | 'info' | 'warn' | 'error', Mock> => ({
+  debug: vi.fn(),
+  info: vi.fn(),
+  warn: vi.fn(),
+  error: vi.fn(),
+});
 
 export function memberView(id: number, more: Partial<MemberView> = {}): MemberView {
   const urls = { peerUrls: [`http://n${id}:2380`], clientUrls: [`http://n${id}:2379`] };
