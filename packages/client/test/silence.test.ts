@@ -5,15 +5,19 @@ interface Silent {
   readonly keepAliveMs?: number;
   readonly waiting?: boolean;
   readonly bytesSent?: number;
+  readonly pendingCalls?: number;
 }
 
 /** The time until a verdict, of a side that never says anything again. */
-function after(verdict: Verdict, { keepAliveMs = 5000, waiting = false, bytesSent = 0 }: Silent): number {
+function after(
+  verdict: Verdict,
+  { keepAliveMs = 5000, waiting = false, bytesSent = 0, pendingCalls = 0 }: Silent,
+): number {
   const silence = new Silence(keepAliveMs);
-  silence.check({ bytesRead: 1, bytesSent: 0, waiting });
+  silence.check({ bytesRead: 1, bytesSent: 0, pendingCalls, waiting });
   const intervalMs = Math.min(CHECK_INTERVAL_MS, keepAliveMs);
   for (let ms = intervalMs; ms < 60_000; ms += intervalMs) {
-    if (silence.check({ bytesRead: 1, bytesSent, waiting }) === verdict) return ms;
+    if (silence.check({ bytesRead: 1, bytesSent, pendingCalls, waiting }) === verdict) return ms;
   }
   throw new Error(`never ${verdict}`);
 }
@@ -33,10 +37,15 @@ describe('a server that sends nothing', () => {
     expect(after('dead', { waiting: true, bytesSent: 100_000_000 })).toBe(11_000);
   });
 
+  it('gets extra time to read a burst of calls, up to a limit', () => {
+    const times = [64, 264, 10_000].map((pendingCalls) => after('dead', { waiting: true, pendingCalls }));
+    expect(times).toEqual([2000, 4000, 11_000]);
+  });
+
   it('is alive again with its first byte', () => {
     const silence = new Silence(1000);
     const verdicts = [1, 1, 1, 1, 2, 2, 2].map((bytesRead) =>
-      silence.check({ bytesRead, bytesSent: 0, waiting: true }),
+      silence.check({ bytesRead, bytesSent: 0, pendingCalls: 1, waiting: true }),
     );
     expect(verdicts).toEqual(['alive', 'alive', 'ping', 'alive', 'alive', 'alive', 'ping']);
   });

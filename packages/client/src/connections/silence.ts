@@ -7,6 +7,7 @@ export interface Signs {
   /** Bytes received so far. */
   readonly bytesRead: number;
   readonly bytesSent: number;
+  readonly pendingCalls: number;
   /** Calls wait for an answer, so a silence is detected sooner. */
   readonly waiting: boolean;
 }
@@ -21,6 +22,9 @@ const WAITING_MS = 1000;
 // everything beyond this size.
 const FREE_BYTES = 256 * 1024;
 const SLOW_BYTES_PER_MS = 150;
+// A ping also queues behind the calls that were sent before it.
+const FREE_CALLS = 64;
+const SLOW_CALL_MS = 10;
 
 export class Silence {
   private readonly keepAliveMs: number;
@@ -37,7 +41,7 @@ export class Silence {
     this.intervalMs = Math.min(CHECK_INTERVAL_MS, keepAliveMs);
   }
 
-  check({ bytesRead, bytesSent, waiting }: Signs): Verdict {
+  check({ bytesRead, bytesSent, pendingCalls, waiting }: Signs): Verdict {
     if (bytesRead !== this.bytesRead) {
       this.bytesRead = bytesRead;
       this.bytesSent = bytesSent;
@@ -54,7 +58,8 @@ export class Silence {
     }
     this.pingedMs += this.intervalMs;
     const travelMs = Math.max(0, bytesSent - this.bytesSent - FREE_BYTES) / SLOW_BYTES_PER_MS;
-    return this.pingedMs < Math.min(patienceMs + travelMs, Math.max(patienceMs, 2 * this.keepAliveMs))
+    const queuedMs = Math.max(0, pendingCalls - FREE_CALLS) * SLOW_CALL_MS;
+    return this.pingedMs < Math.min(patienceMs + travelMs + queuedMs, Math.max(patienceMs, 2 * this.keepAliveMs))
       ? 'alive'
       : 'dead';
   }

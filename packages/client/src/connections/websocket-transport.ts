@@ -69,6 +69,7 @@ export class WebSocketTransport implements Transport {
     return {
       bytesRead: bytesRead ?? this.bytesReceived,
       bytesSent: this.bytesSent,
+      pendingCalls: this.session.pendingCalls,
       // A socket that only counts whole messages looks silent while a long one arrives.
       waiting: this.session.serverHello === undefined || (bytesRead !== undefined && this.session.pendingCalls > 0),
     };

@@ -69,7 +69,7 @@ export class GrpcTransport implements Transport {
   get signs(): Signs {
     const { bytesRead, bytesSent, pendingCalls, acceptsCalls } = this.session;
     // A connection that is closing cannot be pinged, so its last calls get the longer time of an idle one.
-    return { bytesRead, bytesSent, waiting: acceptsCalls && pendingCalls > Number(this.isPinging) };
+    return { bytesRead, bytesSent, pendingCalls, waiting: acceptsCalls && pendingCalls > Number(this.isPinging) };
   }
 
   status(timeoutMs: number): Promise<StatusResponse> {
