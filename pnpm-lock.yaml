@@ -245,6 +245,9 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../../packages/waiting
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../../packages/wal-level
@@ -333,6 +336,9 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../../packages/waiting
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -407,6 +413,9 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
       events:
         specifier: 3.3.0
         version: 3.3.0
@@ -441,6 +450,9 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
 
   packages/data-dir:
     dependencies:
@@ -487,6 +499,9 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
       node-cron:
         specifier: ^4.6.0
         version: 4.6.0
@@ -528,6 +543,9 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
       protobufjs:
         specifier: 'catalog:'
         version: 8.8.1
@@ -550,6 +568,9 @@ importers:
       '@understudy/transport-ws':
         specifier: workspace:*
         version: link:../transport-ws
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../wal-level
@@ -587,6 +608,9 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
       pino:
         specifier: ^10.4.0
         version: 10.4.0
@@ -611,6 +635,10 @@ importers:
       '@understudy/store':
         specifier: workspace:*
         version: link:../store
+    devDependencies:
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
 
   packages/store:
     dependencies:
@@ -643,6 +671,11 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      '@understudy/waiting':
+        specifier: workspace:*
+        version: link:../waiting
+
+  packages/waiting: {}
 
   packages/wal-level:
     dependencies:

@@ -2,7 +2,6 @@
 
 import {
   type BootstrapMode,
-  deferred,
   type LoopEnd,
   ModeLoop,
   type NoMember,
@@ -13,6 +12,7 @@ import {
 } from '@understudy/cluster/internal';
 import { Ballast, ConfigError, DiskFullError, explainDiskFull, makeDirectory } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
+import { deferred } from '@understudy/waiting';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
 import type { Environment } from './environment.js';

@@ -1,5 +1,5 @@
 import { Client } from '@understudy/client';
-import { deferred } from '@understudy/cluster/internal';
+import { deferred } from '@understudy/waiting';
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { LeaderCalls } from '../src/dispatch/leader-calls.js';
 import type { Member } from '../src/member/member.js';

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { deferred } from '@understudy/waiting';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { CallChannel, type ServedChannel, serveCalls } from '../src/channel/call-channel.js';
 import { Channel, type Upgrade } from '../src/channel/channel.js';
 import { PLAIN_DIAL } from '../src/net/dial.js';
-import { deferred } from '../src/runtime/deferred.js';
 
 const SECRET = Buffer.from('a secret of the tests');
 const CALL = { clusterId: '1', request: 'ping', timeoutMs: 20_000 };

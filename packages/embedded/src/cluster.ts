@@ -1,6 +1,7 @@
 /** What `join` returns. It checks the arguments; the parts in `coordination` do the work. */
 import { once, setMaxListeners } from 'node:events';
 import { Client } from '@understudy/client';
+import { atMost, linkSignals, sleep, unlessAborted } from '@understudy/waiting';
 import {
   checkFunction,
   checkName,
@@ -14,16 +15,7 @@ import { ClusterError } from './contracts/cluster-error.js';
 import type { GenerationEvent } from './contracts/generation.js';
 import { DEFAULT_GONE_AFTER_MS, type ResolvedOptions } from './contracts/join-options.js';
 import type { ClusterStatus } from './contracts/status.js';
-import {
-  atMost,
-  type Context,
-  GRACE_MS,
-  linkTo,
-  PREFIX,
-  pause,
-  RETRY_MS,
-  unlessAborted,
-} from './coordination/context.js';
+import { type Context, GRACE_MS, PREFIX, RETRY_MS } from './coordination/context.js';
 import {
   CronJob,
   type CronOptions,
@@ -139,7 +131,7 @@ export class Cluster implements AsyncDisposable {
   /** Resolves when `ready` is true. @throws ClusterError `stopped`, or the reason of the signal */
   async whenReady(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
     checkSignal(checkOptions('whenReady', options, ['signal']).signal);
-    const { signal, unlink } = linkTo(this.#leaving.signal, options.signal);
+    const { signal, unlink } = linkSignals(this.#leaving.signal, options.signal);
     while (!this.ready && !signal.aborted) await once(this.#link, 'status', { signal }).catch(() => undefined);
     unlink();
     signal.throwIfAborted();
@@ -172,7 +164,7 @@ export class Cluster implements AsyncDisposable {
     checkSignal(checkOptions('recover', options, ['signal', 'yield']).signal);
     checkType('yield', options.yield, 'boolean');
     options.signal?.throwIfAborted();
-    const wait = linkTo(options.signal ?? AbortSignal.timeout(this.#recoverMs));
+    const wait = linkSignals(options.signal ?? AbortSignal.timeout(this.#recoverMs));
     const { signal } = wait;
     let refusal: ClusterError | undefined;
     const refuse = (reason: string): void => {
@@ -310,7 +302,7 @@ export class Cluster implements AsyncDisposable {
       await this.client.get(PREFIX, { signal });
       return this.ready;
     } catch {
-      await pause(RETRY_MS, signal);
+      await sleep(RETRY_MS, signal);
       return false;
     }
   }

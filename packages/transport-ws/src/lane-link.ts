@@ -3,7 +3,7 @@
  * the next dial. dial-plan.ts has the decisions.
  */
 import type { DisconnectCause, Lane, SendResult } from '@understudy/raft-node';
-import { Backoff } from './backoff.js';
+import { backoffMs } from '@understudy/waiting';
 import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
 import { DialAttempt, type DialResult, UnexpectedResponse } from './dial-attempt.js';
@@ -36,7 +36,8 @@ export class LaneLink {
   hasPeerStopped = false;
   readonly #env: Environment;
   readonly #owner: LinkOwner;
-  readonly #backoff: Backoff;
+  /** How often the link has backed off since its last stable stream. */
+  #failures = 0;
   #stream: LaneStream | null = null;
   #attempt: DialAttempt | null = null;
   /** An accepted hello that waits for its confirm. Meanwhile nothing is dialled. */
@@ -54,7 +55,6 @@ export class LaneLink {
     this.lane = lane;
     this.#env = env;
     this.#owner = owner;
-    this.#backoff = new Backoff(env.options.backoffMinMs, env.options.backoffMaxMs);
   }
 
   get stream(): LaneStream | null {
@@ -76,7 +76,7 @@ export class LaneLink {
     if (this.#stream !== null || this.#closed) return;
     this.#attempt?.cancel();
     this.#attempt = null;
-    this.#backoff.reset();
+    this.#failures = 0;
     this.#dialAt('now');
   }
 
@@ -168,7 +168,11 @@ export class LaneLink {
   #waitMs(pace: 'stagger' | 'backoff' | 'slow'): number {
     const { dialStaggerMs, refusedRetryMs } = this.#env.options;
     if (pace === 'stagger') return dialStaggerMs;
-    if (pace === 'backoff') return this.#backoff.nextMs(this.#env.random);
+    if (pace === 'backoff') {
+      this.#failures += 1;
+      const { backoffMinMs: baseMs, backoffMaxMs: maxMs } = this.#env.options;
+      return Math.round(backoffMs(this.#failures, { baseMs, maxMs }, this.#env.random(maxMs) / maxMs));
+    }
     return refusedRetryMs + this.#env.random(Math.ceil(refusedRetryMs / 4) + 1);
   }
 
@@ -218,7 +222,7 @@ export class LaneLink {
     this.hasPeerStopped = stream.hasPeerStopped;
     this.#env.parted(stream.hello);
     const livedMs = this.#env.clock.now() - stream.openedAt;
-    if (livedMs >= this.#env.options.stableAfterMs) this.#backoff.reset();
+    if (livedMs >= this.#env.options.stableAfterMs) this.#failures = 0;
     this.#owner.disconnected(this.lane, cause, detail);
     if (this.#answer !== null || this.#attempt !== null) return;
     this.#dialAt(paceOnLoss(cause, livedMs, this.#env.options.backoffMinMs));

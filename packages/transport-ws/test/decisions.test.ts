@@ -1,22 +1,10 @@
 import { expect, test } from 'vitest';
-import { Backoff } from '../src/backoff.js';
 import { CrashDetector } from '../src/crash-detector.js';
 import { answerToHello, paceOnLoss, paceOnRefusal, paceOnStart, saysGone } from '../src/dial-plan.js';
 import { Liveness } from '../src/liveness.js';
 import { LogLimit } from '../src/log-limit.js';
 import { resolveOptions, type WsTransportOptions } from '../src/options.js';
 import { TokenBucket } from '../src/token-bucket.js';
-
-test('the backoff doubles to its ceiling, draws from the upper half, and starts over after a reset', () => {
-  const backoff = new Backoff(50, 300);
-  const low = Array.from({ length: 5 }, () => backoff.nextMs(() => 0));
-  expect(low).toEqual([25, 50, 100, 150, 150]);
-  expect(backoff.nextMs((max) => max - 1)).toBe(300);
-  backoff.reset();
-  expect(backoff.nextMs((max) => max - 1)).toBe(50);
-  for (let i = 0; i < 2000; i += 1) backoff.nextMs(() => 0);
-  expect(backoff.nextMs(() => 0)).toBe(150);
-});
 
 test('the lower id dials at once and refuses the other while its hello is unanswered; the higher always accepts', () => {
   expect([paceOnStart(1, 2), paceOnStart(2, 1)]).toEqual(['now', 'stagger']);

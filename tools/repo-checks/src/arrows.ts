@@ -51,6 +51,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     testImports: ['testbed'],
     folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis', 'internal'],
   },
+  'packages/waiting': {},
   'packages/store': {},
   'packages/protocol': { testImports: ['testbed'] },
   'packages/text-files': { testImports: ['testbed'] },
@@ -244,12 +245,17 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
 };
 
+const scoped = (names: readonly string[] = []): string[] => names.map((name) => `@understudy/${name}`);
+
+/** Every other package may import `waiting`, and must bundle it, since it is not published. */
+const waitingFor = (folder: string): string[] => (folder === 'packages/waiting' ? [] : ['@understudy/waiting']);
+
 export const LAYERS: readonly Layer[] = Object.entries(ROWS).map(([folder, row]) => ({
   folder,
   name: `@understudy/${folder.slice(folder.indexOf('/') + 1)}`,
-  imports: (row.imports ?? []).map((name) => `@understudy/${name}`),
-  bundled: (row.bundled ?? []).map((name) => `@understudy/${name}`),
-  testImports: (row.testImports ?? []).map((name) => `@understudy/${name}`),
+  imports: [...scoped(row.imports), ...waitingFor(folder)],
+  bundled: [...scoped(row.bundled), ...waitingFor(folder)],
+  testImports: scoped(row.testImports),
   pure: row.pure ?? false,
   folders: row.folders ?? [],
   shared: row.shared ?? [],

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClientError } from '@understudy/client';
 import { type ClusterState, type ClusterStatusResponse, etcdErrorName, LadderService } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
+import { withTimeout } from '@understudy/waiting';
 import type { Command } from 'commander';
 import { surveyCluster } from '../cluster-survey.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';

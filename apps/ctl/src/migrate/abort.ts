@@ -2,7 +2,7 @@
 // limit, and every failure names the manual way.
 import { ClientError } from '@understudy/client';
 import { AlarmType } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
+import { withTimeout } from '@understudy/waiting';
 import { CtlError, describeError, ExitCode } from '../exit-code.js';
 import { hasFence, liftFence, MANUAL_LIFT, refusesWrites } from './fence.js';
 import { isFenced, type Move, noMove } from './move.js';

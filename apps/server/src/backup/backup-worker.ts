@@ -17,8 +17,8 @@ import {
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';
+import { withTimeout } from '@understudy/waiting';
 import type { BackupConfig } from '../config/backup-config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Member } from '../member/member.js';

@@ -5,7 +5,7 @@
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
-import { withTimeout } from '@understudy/protocol/internal';
+import { withTimeout } from '@understudy/waiting';
 import { systemNames } from '../net/dns/names.js';
 import type { ServerOptions } from './server-options.js';
 

@@ -3,8 +3,8 @@
  * disk. A member that is far behind gets no entries either, so it asks the leader whether access has changed at all.
  */
 import { AuthService, type AuthStatusResponse, etcdErrors, RpcError } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';
+import { withTimeout } from '@understudy/waiting';
 import { fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { UnappliedCommands } from './unapplied-commands.js';

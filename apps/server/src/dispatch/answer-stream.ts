@@ -1,7 +1,7 @@
 /** A server stream: one request, and answers as fast as the client takes them. */
 
-import { withTimeout } from '@understudy/protocol/internal';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
+import { withTimeout } from '@understudy/waiting';
 
 export interface AnswerSink<Answer> {
   send(message: Answer): boolean;

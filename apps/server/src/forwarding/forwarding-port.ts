@@ -6,7 +6,6 @@
 
 import type { EventEmitter } from 'node:events';
 import type { Dial, StandbyLoop } from '@understudy/cluster/internal';
-import { withTimeout } from '@understudy/protocol/internal';
 import {
   answerProbe,
   type ClientBackend,
@@ -17,6 +16,7 @@ import {
   type ProbeSource,
 } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
+import { withTimeout } from '@understudy/waiting';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';

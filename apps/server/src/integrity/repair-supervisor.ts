@@ -4,7 +4,7 @@
  */
 
 import { repeat } from '@understudy/cluster/internal';
-import { backoffMs } from '@understudy/protocol/internal';
+import { backoffMs } from '@understudy/waiting';
 import { discardSetAside } from './discard-set-aside.js';
 import { nextStep, type Situation, type Step } from './next-step.js';
 import { reassemble } from './reassembly.js';

@@ -3,7 +3,7 @@
  * unknown: an old one is never used, so nothing changes.
  */
 import { setTimeout } from 'node:timers/promises';
-import { withTimeout } from '@understudy/protocol/internal';
+import { withTimeout } from '@understudy/waiting';
 import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';
 import type { Logger } from '../telemetry/logger.js';

@@ -13,8 +13,8 @@ import {
 } from '@understudy/cluster/internal';
 import { connectedGroup, formatDuration, quorumSize } from '@understudy/membership';
 import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
+import { withTimeout } from '@understudy/waiting';
 import type { Config } from '../config/config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../ladder/api/departure-service.js';

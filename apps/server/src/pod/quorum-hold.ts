@@ -3,8 +3,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { ownFault, unconnectedVoters } from '@understudy/cluster/internal';
 import { formatDuration } from '@understudy/membership';
-import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
+import { withTimeout } from '@understudy/waiting';
 import type { Config } from '../config/config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';

@@ -4,7 +4,7 @@
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { MAX_TIMER_MS } from '@understudy/rpc-server';
+import { MAX_TIMER_MS } from '@understudy/waiting';
 import type { Logger } from '../telemetry/logger.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;

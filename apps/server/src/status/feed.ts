@@ -3,9 +3,9 @@
  * is one frozen object, which the transports encode once. While nobody observes, nothing is asked and nothing is sent.
  */
 import { setTimeout } from 'node:timers/promises';
-import { deferred, repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal';
 import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
+import { deferred, withTimeout } from '@understudy/waiting';
 import { migrationStatus } from '../member/migration-status.js';
 import { diagnosed } from './state/condition.js';
 import type { LeaderState } from './state/leader-state.js';

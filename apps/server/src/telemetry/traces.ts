@@ -6,8 +6,8 @@
 import type { Span } from '@opentelemetry/api';
 import type { SpanExporter } from '@opentelemetry/sdk-trace';
 import { type MethodDescriptor, RpcError, StatusCode } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
 import { type Call, type RpcTarget, type StreamHandler, type StreamSink, toRpcError } from '@understudy/rpc-server';
+import { withTimeout } from '@understudy/waiting';
 import type { TracingConfig } from '../config/tracing.js';
 import type { Logger } from './logger.js';
 import { TraceCollector } from './trace-collector.js';

@@ -2,13 +2,13 @@
 // shortly after the other, and the first that sends a state is kept. If that machine stays without a leader, it may be
 // cut off from the rest, so the others are asked too, and one that has a leader takes over.
 import { etcdErrorName } from '@understudy/protocol';
+import { linkSignals, onAbort } from '@understudy/waiting';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/endpoint.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import { known, type Names, text, wrong } from '../contracts/arguments.js';
 import type { CallOptions } from '../contracts/call-options.js';
 import { abortedError, ClientError, closedError, invalidArgument } from '../contracts/client-error.js';
 import { checkNumber, MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../contracts/client-options.js';
-import { linkSignals, onAbort } from '../runtime/abort-signals.js';
 import { type ClusterPicture, nextPicture } from './cluster-picture.js';
 import { type LinkDeps, type LinkEvents, ObservationLink } from './observation-link.js';
 

@@ -7,15 +7,14 @@ import {
   SnapshotResponse,
   type StreamSink,
 } from '@understudy/protocol';
+import { limitTime, onAbort } from '@understudy/waiting';
 import type { Dispatcher } from '../calls/dispatcher.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
 import type { PieceHash, Platform } from '../connections/platform.js';
 import type { Stream } from '../connections/transport.js';
 import { known, type Names } from '../contracts/arguments.js';
 import { ClientError, serverError } from '../contracts/client-error.js';
-import { onAbort } from '../runtime/abort-signals.js';
 import { compareBytes, joinBytes } from '../runtime/bytes.js';
-import { limitTime } from '../runtime/time-limit.js';
 
 export interface SnapshotProgress {
   /** Bytes received so far. */
@@ -63,7 +62,7 @@ export async function* downloadSnapshot(
   }
   const state = await connect(dispatcher, timeoutMs, options);
   const pieces = new Pieces(state);
-  const unlisten = signal === undefined ? () => {} : onAbort(signal, () => pieces.fail(cancelled(state)));
+  const unlisten = onAbort(signal, () => pieces.fail(cancelled(state)));
   const check = new TrailingHash(sha256());
   let bytes = 0;
   try {

@@ -8,7 +8,7 @@ import {
   type RpcError,
   StatusCode,
 } from '@understudy/protocol';
-import { backoffMs } from '@understudy/protocol/internal';
+import { backoffMs, onAbort } from '@understudy/waiting';
 import { parseEndpoint } from '../connections/endpoint.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
@@ -33,7 +33,6 @@ import {
   RETRY_MODES,
   shouldRetry,
 } from '../contracts/retry-policy.js';
-import { onAbort } from '../runtime/abort-signals.js';
 import { DeadlineList } from '../runtime/deadline-list.js';
 import { afterTurn } from '../runtime/timers.js';
 import { Call, type CallOwner, type CallSpec } from './call.js';

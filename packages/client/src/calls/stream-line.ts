@@ -1,9 +1,9 @@
 // Streams that wait for a connection: of watches, lease renewals and snapshots. Their number is limited by that of the
 // watchers and leases, and none waits for another.
+import { onAbort } from '@understudy/waiting';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
 import { abortedError, type ClientError } from '../contracts/client-error.js';
-import { onAbort } from '../runtime/abort-signals.js';
 
 /** The endpoints on which a stream may be opened. */
 export interface StreamRoute {

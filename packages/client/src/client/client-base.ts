@@ -1,6 +1,7 @@
 // The client of one cluster. The dispatcher carries its calls, over connections that the endpoint pool keeps.
 import { type CompactionResponse, KVService, type MethodDescriptor } from '@understudy/protocol';
 import { parseHexId } from '@understudy/protocol/internal';
+import { atMost } from '@understudy/waiting';
 import { Auth } from '../admin/auth.js';
 import { Cluster } from '../admin/cluster.js';
 import { Ladder } from '../admin/ladder.js';
@@ -22,7 +23,6 @@ import type { TxnSpec } from '../kv/txn.js';
 import type { LeaseKeeper } from '../leases/lease-keeper.js';
 import { Leases } from '../leases/leases.js';
 import { LockLeases, RELEASE_MS } from '../leases/lock-leases.js';
-import { atMost } from '../runtime/time-limit.js';
 import { inBackground } from '../runtime/timers.js';
 import { startedEndpoints, votingEndpoints } from './voting-endpoints.js';
 

@@ -1,5 +1,5 @@
 // The user and password of a client: fixed, or from a function that is asked before each login.
-import { after } from '../runtime/time-limit.js';
+import { after } from '@understudy/waiting';
 
 /** A user and its password. */
 export interface Credentials {

@@ -8,7 +8,7 @@ import {
   RpcError,
   type RpcStatus,
 } from '@understudy/protocol';
-import { backoffMs } from '@understudy/protocol/internal';
+import { backoffMs } from '@understudy/waiting';
 import type { ClientError } from '../contracts/client-error.js';
 import { MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../contracts/client-options.js';
 import { classifyWithToken, type Failure, type FailureHint, isAboutToken } from '../contracts/retry-policy.js';

@@ -14,8 +14,8 @@ import {
   type StreamSink,
   TxnRequest,
 } from '@understudy/protocol';
+import { onAbort } from '@understudy/waiting';
 import type { Session, Stream } from '../connections/transport.js';
-import { onAbort } from '../runtime/abort-signals.js';
 import { type CallOwner, GrpcCall } from './grpc-call.js';
 import { unavailable } from './grpc-errors.js';
 

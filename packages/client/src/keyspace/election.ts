@@ -1,10 +1,10 @@
 // Elections: one of all who campaign under a name leads, until it resigns or its lease is lost. Anybody may observe the
 // leader.
+import { isAborted } from '@understudy/waiting';
 import { known, type Names, text } from '../contracts/arguments.js';
 import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 import type { ClientError } from '../contracts/client-error.js';
 import type { KeyValue } from '../kv/key-value.js';
-import { isAborted } from '../runtime/abort-signals.js';
 import type { Keyspace } from './keyspace.js';
 import { Ownership } from './ownership.js';
 import { type OwnershipOptions, QueueEntry } from './queue-entry.js';

@@ -1,6 +1,7 @@
 // An entry in the queue for a lock or an election: a key under the name, held by a lease. The entry with the lowest
 // create revision is the owner. The layout is etcd's, so locks and elections of other clients share the queue. Every
 // step may be repeated safely, so a broken connection loses none.
+import { after, atMost, ENDED, linkSignals, unlessAborted } from '@understudy/waiting';
 import { checkSignal, known, leaseId, type Names, text } from '../contracts/arguments.js';
 import { abortedError, ClientError } from '../contracts/client-error.js';
 import { prefixes } from '../kv/key-prefix.js';
@@ -8,9 +9,7 @@ import type { LeaseId } from '../kv/kv-requests.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import type { Ops, TxnResultOf } from '../kv/txn-types.js';
 import { type LockLease, LockLeases } from '../leases/lock-leases.js';
-import { ENDED, linkSignals, onAbort } from '../runtime/abort-signals.js';
 import { binaryText, compareBytes, encodeText, joinBytes } from '../runtime/bytes.js';
-import { after, atMost } from '../runtime/time-limit.js';
 import { KeyTurn } from './key-turn.js';
 import type { Keyspace } from './keyspace.js';
 import { LEAVE_MS, QueueExit, TWICE_IS_ONCE } from './queue-exit.js';
@@ -283,7 +282,7 @@ export class QueueEntry {
   // The place is held as long as the key exists.
   private async hold(sinceRevision: number, signal: AbortSignal): Promise<QueueEntry> {
     const { tenure } = this;
-    if (tenure.renewed !== undefined) await orAborted(tenure.renewed, signal);
+    if (tenure.renewed !== undefined) await unlessAborted(tenure.renewed, signal, () => {});
     // The answer may have waited in a blocked process.
     if (tenure.isLost) throw this.gone(true);
     if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
@@ -354,17 +353,6 @@ function asCancelled(error: ClientError, signal: AbortSignal | undefined): Clien
   const { code, cause, outcome } = error;
   if (code !== 'DEADLINE_EXCEEDED' || signal?.aborted !== true || cause !== signal.reason) return error;
   return new ClientError('CANCELLED', 'the wait was aborted', { outcome, cause });
-}
-
-/** Settles with the promise, or resolves when the signal is aborted. */
-async function orAborted(promise: Promise<unknown>, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  let unlisten = (): void => {};
-  const aborted = new Promise<void>((resolve) => {
-    unlisten = onAbort(signal, resolve);
-  });
-  await Promise.race([promise, aborted]);
-  unlisten();
 }
 
 async function untilDeleted(

@@ -1,10 +1,10 @@
 // How an entry gives up its place: on request, after its callback, or when its client is closed. It never removes the key
 // under a running callback by itself, and never a key that a later entry has taken over.
+import { atMost } from '@understudy/waiting';
 import { ClientError } from '../contracts/client-error.js';
 import type { Bytes } from '../kv/key-range.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import { type LockLease, LockLeases, RELEASE_MS } from '../leases/lock-leases.js';
-import { atMost } from '../runtime/time-limit.js';
 import { sleepInBackground } from '../runtime/timers.js';
 import type { KeyTurn } from './key-turn.js';
 import type { Keyspace } from './keyspace.js';

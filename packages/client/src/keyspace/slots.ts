@@ -1,6 +1,6 @@
 // Limits how many callers of one scope, such as a keyspace, work on a name at a time. Further callers wait in order.
+import { onAbort } from '@understudy/waiting';
 import { abortedError } from '../contracts/client-error.js';
-import { onAbort } from '../runtime/abort-signals.js';
 
 interface Waiter {
   admit(): void;

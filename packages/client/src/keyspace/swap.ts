@@ -1,12 +1,12 @@
 // One compare-and-swap, and what became of it if its answer is lost. It is then sent again, since its comparison holds
 // for one attempt at most. If that fails, an attempt can only have been the first change after the read, which the
 // history shows. What the history cannot decide is reported as unknown.
+import { limitTime } from '@understudy/waiting';
 import { ClientError } from '../contracts/client-error.js';
 import type { KeyValue } from '../kv/key-value.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import { compareBytes } from '../runtime/bytes.js';
 import { randomId } from '../runtime/random-id.js';
-import { limitTime } from '../runtime/time-limit.js';
 import type { WatchEvent } from '../watch/watcher.js';
 import type { Keyspace } from './keyspace.js';
 

@@ -1,12 +1,11 @@
 // Whether an entry still has its place, as far as its lease, the clock and the client tell. Most locks are released
 // within milliseconds, so the entry's own lease gets a keeper only when a renewal is due.
+import { after, checkedOnRead, onAbort } from '@understudy/waiting';
 import type { ClientError } from '../contracts/client-error.js';
 import { withCode } from '../contracts/cluster-change.js';
 import { expiredError, type LeaseKeeper } from '../leases/lease-keeper.js';
 import type { Leases } from '../leases/leases.js';
 import { isFresh, type LockLease, LockLeases } from '../leases/lock-leases.js';
-import { checkedOnRead, onAbort } from '../runtime/abort-signals.js';
-import { after } from '../runtime/time-limit.js';
 import type { Keyspace } from './keyspace.js';
 
 export class Tenure {

@@ -1,13 +1,12 @@
 // Read, change, compare-and-swap, until no other writer was faster. A round is repeated only if its write was certainly
 // not applied, so a change is never applied twice.
+import { isAborted, linkSignals, sleep } from '@understudy/waiting';
 import { callable, checkSignal, known, type Names } from '../contracts/arguments.js';
 import { ClientError, invalidArgument } from '../contracts/client-error.js';
 import { checkNumber } from '../contracts/client-options.js';
 import { type Bytes, toBytes } from '../kv/key-range.js';
 import { KeyValue } from '../kv/key-value.js';
-import { isAborted, linkSignals } from '../runtime/abort-signals.js';
 import { binaryText, compareBytes } from '../runtime/bytes.js';
-import { sleep } from '../runtime/time-limit.js';
 import type { Keyspace } from './keyspace.js';
 import { type Slot, Slots } from './slots.js';
 import { type Swap, swap } from './swap.js';

@@ -10,7 +10,7 @@ import {
   StatusCode,
   type StreamSink,
 } from '@understudy/protocol';
-import { backoffMs } from '@understudy/protocol/internal';
+import { backoffMs, ENDED, type LinkedSignal, limitTime, linkSignals, onAbort, sleep } from '@understudy/waiting';
 import type { Dispatcher } from '../calls/dispatcher.js';
 import type { Connection } from '../connections/connection.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
@@ -21,8 +21,6 @@ import { ClientError, serverError } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { isAboutToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
-import { ENDED, type LinkedSignal, linkSignals, onAbort } from '../runtime/abort-signals.js';
-import { limitTime, sleep } from '../runtime/time-limit.js';
 
 export interface KeepAliveDeps {
   readonly dispatcher: Dispatcher;

@@ -2,13 +2,12 @@
 // lost. The keeper never takes a lease for alive that has expired: it counts the time from before the renewal was sent,
 // so the server may hold the lease a little longer.
 import type { LeaseKeepAliveResponse } from '@understudy/protocol';
+import { checkedOnRead, ENDED, onAbort, sleep } from '@understudy/waiting';
 import { EventEmitter } from 'events';
 import { wrong } from '../contracts/arguments.js';
 import { ClientError } from '../contracts/client-error.js';
 import { withCode } from '../contracts/cluster-change.js';
-import { checkedOnRead, ENDED, onAbort } from '../runtime/abort-signals.js';
 import { emitEvent } from '../runtime/emit-event.js';
-import { sleep } from '../runtime/time-limit.js';
 import { type KeepAliveDeps, renewOnce } from './keep-alive.js';
 
 export interface LeaseKeeperOptions {
@@ -58,7 +57,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
     this.lostSignal = checkedOnRead(this.lost.signal, () => this.checkTime());
     this.expiresAtMs = ttl === undefined ? Number.POSITIVE_INFINITY : performance.now() + ttl * 1000;
     if (signal?.aborted === true) this.stopped.abort();
-    this.unlisten = signal === undefined ? () => {} : onAbort(signal, () => this.stopped.abort());
+    this.unlisten = onAbort(signal, () => this.stopped.abort());
     this.running = this.run();
   }
 

@@ -1,9 +1,9 @@
 // The leases of locks and elections that were given none. Each serves one entry and is revoked with it, so neither a late
 // request nor a former owner can touch the next. While a client takes locks in quick succession, each revocation shares
 // its quorum round with the grant for the next lock. A spare lease is never renewed.
+import { atMost } from '@understudy/waiting';
 import { closedError } from '../contracts/client-error.js';
 import type { TxnSpec } from '../kv/txn.js';
-import { atMost } from '../runtime/time-limit.js';
 import type { Leases } from './leases.js';
 
 export interface LockLease {

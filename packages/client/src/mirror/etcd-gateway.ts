@@ -15,6 +15,7 @@ import {
   stringifyJson,
   toStatusCode,
 } from '@understudy/protocol';
+import { limitTime } from '@understudy/waiting';
 import type { Credentials } from '../connections/credentials.js';
 import { known, type Names } from '../contracts/arguments.js';
 import type { CallOptions } from '../contracts/call-options.js';
@@ -24,7 +25,6 @@ import type { Bytes, KeyRange } from '../kv/key-range.js';
 import { type RangeFields, rangeRequest } from '../kv/kv-requests.js';
 import { type RangeResult, rangeResult, type TxnResult, txnResult } from '../kv/kv-results.js';
 import { type TxnSpec, txnRequest } from '../kv/txn.js';
-import { limitTime } from '../runtime/time-limit.js';
 
 export interface EtcdGatewayDeps {
   /** `http(s)://host:port` of one member. */

@@ -3,14 +3,13 @@
 // broken connection the watch continues at the same revision. After a compaction the two sides are compared and
 // corrected, including deletes. No other program may write the destination's keys under the prefix.
 import type { RequestOp } from '@understudy/protocol';
+import { isAborted, sleep } from '@understudy/waiting';
 import { known, type Names } from '../contracts/arguments.js';
 import { ClientError } from '../contracts/client-error.js';
 import type { Keyspace } from '../keyspace/keyspace.js';
 import type { Bytes } from '../kv/key-range.js';
 import { op } from '../kv/txn.js';
-import { isAborted } from '../runtime/abort-signals.js';
 import { compareBytes } from '../runtime/bytes.js';
-import { sleep } from '../runtime/time-limit.js';
 import type { WatchEvent } from '../watch/watcher.js';
 import type { EtcdGateway } from './etcd-gateway.js';
 import { alignKeys, type Difference, findDifferences } from './mirror-compare.js';

@@ -1,6 +1,6 @@
 // A copy of a range of keys in memory: read once, followed by a watch, and read again whenever that watch is interrupted.
 // It always shows the range as it was at one revision, and ends only when it or its client is closed.
-import { backoffMs } from '@understudy/protocol/internal';
+import { atMost, backoffMs, type LinkedSignal, linkSignals, sleep } from '@understudy/waiting';
 import { EventEmitter } from 'events';
 import { checkSignal, known, type Names } from '../contracts/arguments.js';
 import type { ClientError } from '../contracts/client-error.js';
@@ -8,10 +8,8 @@ import { type Bytes, type KeyRange, toBytes } from '../kv/key-range.js';
 import { KeyValue } from '../kv/key-value.js';
 import type { ReadFields } from '../kv/kv-requests.js';
 import { type RangeReader, readPages } from '../kv/pages.js';
-import { type LinkedSignal, linkSignals } from '../runtime/abort-signals.js';
 import { binaryText, compareBytes } from '../runtime/bytes.js';
 import { emitEvent } from '../runtime/emit-event.js';
-import { atMost, sleep } from '../runtime/time-limit.js';
 import type { WatchEvent, Watcher, WatchOptions } from './watcher.js';
 
 export interface ViewOptions {

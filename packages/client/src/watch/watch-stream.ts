@@ -10,7 +10,7 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '@understudy/protocol';
-import { backoffMs } from '@understudy/protocol/internal';
+import { backoffMs, ENDED, onAbort } from '@understudy/waiting';
 import type { Dispatcher } from '../calls/dispatcher.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
@@ -19,7 +19,6 @@ import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { otherCluster, withCode } from '../contracts/cluster-change.js';
 import { isAboutToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
-import { ENDED, onAbort } from '../runtime/abort-signals.js';
 import { WatchChannel, type WatchSink } from './watch-channel.js';
 import { statusOfRefusal } from './watch-refusal.js';
 

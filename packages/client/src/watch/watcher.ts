@@ -2,13 +2,13 @@
 // a reconnect or a change of leader: no event is missed or repeated. It ends when it is closed, when the revision to
 // continue from is compacted, when the cluster changes, or when the server refuses it for good.
 import { EventType, FilterType, type ResponseHeader, WatchCreateRequest } from '@understudy/protocol';
+import { onAbort } from '@understudy/waiting';
 import { checkMessage } from '../calls/check-message.js';
 import { choice, known, type Names } from '../contracts/arguments.js';
 import { ClientError } from '../contracts/client-error.js';
 import type { KeyPrefix } from '../kv/key-prefix.js';
 import { type Bytes, type KeyRange, toWireRange } from '../kv/key-range.js';
 import { KeyValue, wrapKeyValue } from '../kv/key-value.js';
-import { onAbort } from '../runtime/abort-signals.js';
 import { WatchStream, type WatchStreamDeps, type WatchStreamUpdate } from './watch-stream.js';
 
 /** What a watch receives, and from which revision on. */

@@ -1,9 +1,9 @@
 /** Calls that one replica sends to the leader. Each is sent at most once. A result travels as a structured clone. */
 
 import { deserialize, serialize } from 'node:v8';
+import { withTimeout } from '@understudy/waiting';
 import type { Dial } from '../net/dial.js';
 import { ClusterError } from '../runtime/errors.js';
-import { withTimeout } from '../runtime/waiting.js';
 import { Channel, MAX_PAYLOAD_BYTES, OTHER_SECRET } from './channel.js';
 import { toClusterError } from './to-cluster-error.js';
 

@@ -9,10 +9,10 @@ import { createHmac } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { deferred } from '@understudy/waiting';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
 import type { Dial } from '../net/dial.js';
 import { includesProof, newChallenge } from '../peers/secret-proof.js';
-import { deferred } from '../runtime/deferred.js';
 
 export const MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
 const SOCKET_OPTIONS = { perMessageDeflate: false, maxPayload: MAX_PAYLOAD_BYTES + 64 * 1024 } as const;

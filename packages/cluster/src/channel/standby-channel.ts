@@ -1,10 +1,10 @@
 /** The stream between a standby and a member, on a channel. */
 
 import { on } from 'node:events';
+import { deferred } from '@understudy/waiting';
 import type { Dial } from '../net/dial.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
 import type { Registrar } from '../registry/registrar.js';
-import { deferred } from '../runtime/deferred.js';
 import type { ConnectToMember } from '../standby/registration-link.js';
 import type { ReportStream } from '../standby/report-exchange.js';
 import { Channel } from './channel.js';

@@ -15,10 +15,10 @@ import {
   plan,
 } from '@understudy/membership';
 import type { WsTransport } from '@understudy/transport-ws';
+import { MAX_TIMER_MS } from '@understudy/waiting';
 import type { LocalMember } from '../member/local-member.js';
 import type { StandbyRegistry } from '../registry/standby-registry.js';
 import { repeat } from '../runtime/repeat.js';
-import { MAX_TIMER_MS } from '../runtime/waiting.js';
 import type { TableCommandName, TableRequest } from '../tables/table-commands.js';
 import { clusterView, observeMembers } from './cluster-view.js';
 import type { CurrentPolicy } from './current-policy.js';

@@ -26,11 +26,11 @@ import {
 import { type SizingCommand, sizeAfter } from '@understudy/membership/internal';
 import type { ConfChange } from '@understudy/raft-core';
 import { RaftNodeError } from '@understudy/raft-node';
+import { withTimeout } from '@understudy/waiting';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import { formatId } from '../records/member-id.js';
 import type { MemberRecord } from '../records/member-record.js';
 import { unknownMember } from '../runtime/errors.js';
-import { withTimeout } from '../runtime/waiting.js';
 import type { CurrentPolicy } from './current-policy.js';
 import { setActiveSize } from './execute-action.js';
 import type { LadderExecutor } from './executor.js';

@@ -4,9 +4,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { deferred } from '@understudy/waiting';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import type { Incarnation, MemberRecord } from '../records/member-record.js';
-import { deferred } from '../runtime/deferred.js';
 import type { Logger } from '../runtime/logger.js';
 import { repeat } from '../runtime/repeat.js';
 import type { LocalMember } from './local-member.js';

@@ -5,11 +5,11 @@
 
 import assert from 'node:assert';
 import { setTimeout } from 'node:timers/promises';
+import { unlessAborted } from '@understudy/waiting';
 import type { Decision, DiskState, StartPlan } from '../bootstrap/decision.js';
 import { newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '../directory/standby-info.js';
 import { lockStandby } from '../directory/standby-lock.js';
 import type { LocalMachine } from '../member/local-machine.js';
-import { unlessAborted } from '../runtime/waiting.js';
 import type { ModeEnd } from './mode.js';
 
 /** Machines that are started together need about this long. A reason that lasts longer is logged, once. */
@@ -99,7 +99,7 @@ export class BootstrapMode {
     const logged = new Set<string>();
     while (true) {
       // A stop does not wait for name servers or machines that are unreachable.
-      const decision = await unlessAborted(decide(), signal);
+      const decision = await unlessAborted(decide(), signal, () => null);
       if (decision === null) return null;
       if (decision.kind === 'refuse') throw decision.error;
       assert(decision.kind !== 'ask' && decision.kind !== 'reopen', `a waiting machine cannot ${decision.kind}`);

@@ -3,6 +3,7 @@
  * and the host closes what it has built on the member.
  */
 
+import { deferred } from '@understudy/waiting';
 import { isOnlyVoter } from '../member/identity/own-identity.js';
 import { RunningCheck, type RunningCheckDeps } from '../member/identity/running-check.js';
 import type { LocalMachine } from '../member/local-machine.js';
@@ -11,7 +12,6 @@ import { bareReport } from '../peers/cluster-memory.js';
 import { type MemberRejection, type Rejections, rejectionByState } from '../peers/rejection.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
-import { deferred } from '../runtime/deferred.js';
 import type { ModeEnd } from './mode.js';
 
 export interface LifecycleHost extends Pick<RunningCheckDeps, 'member' | 'address' | 'status' | 'updateUrls'> {

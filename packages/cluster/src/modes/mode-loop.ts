@@ -2,6 +2,7 @@
  * The changes of role of one machine. A member that is removed becomes a standby, and a standby that is activated
  * becomes a member, without a restart. The host opens the modes.
  */
+import { deferred } from '@understudy/waiting';
 import type { MemberPlan } from '../bootstrap/decision.js';
 import { clearStandbyInfo, newStandbyInfo, writeStandbyInfo } from '../directory/standby-info.js';
 import type { IdentityOptions, LocalMachine } from '../member/local-machine.js';
@@ -10,7 +11,6 @@ import type { NoMember } from '../member/start-member.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
-import { deferred } from '../runtime/deferred.js';
 import type { BootstrapMode } from './bootstrap-mode.js';
 import type { Mode, ModeEnd } from './mode.js';
 

@@ -1,5 +1,6 @@
 /** A machine as a standby: it has no log, and follows its cluster until a committed configuration makes it a member. */
 
+import { withTimeout } from '@understudy/waiting';
 import { planJoin } from '../bootstrap/existing-cluster.js';
 import { formerMemberIds } from '../directory/data-directory.js';
 import { newStandbyInfo, readStandbyInfo, type StandbyInfo, writeStandbyInfo } from '../directory/standby-info.js';
@@ -10,7 +11,6 @@ import type { IdentityOptions, LocalMachine } from '../member/local-machine.js';
 import { standbyMoveRefusal } from '../peers/identity-messages.js';
 import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
-import { withTimeout } from '../runtime/waiting.js';
 import { searchCluster } from '../standby/cluster-search.js';
 import { watchVoter } from '../standby/leader-watch.js';
 import { type ConnectToMember, linkToLeader } from '../standby/registration-link.js';

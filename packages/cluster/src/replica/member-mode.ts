@@ -3,6 +3,7 @@
 import { describeFault } from '@understudy/membership';
 import type { RaftNode } from '@understudy/raft-node';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { withTimeout } from '@understudy/waiting';
 import { CALLS_PATH, type RemoteCall, type ServedChannel, serveCalls } from '../channel/call-channel.js';
 import { Channel, type Upgrade } from '../channel/channel.js';
 import { STANDBY_PATH, serveStandby } from '../channel/standby-channel.js';
@@ -27,7 +28,6 @@ import type { StandbyInstruction, StandbyReport } from '../records/standby-messa
 import { Registrar } from '../registry/registrar.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { ClusterError } from '../runtime/errors.js';
-import { withTimeout } from '../runtime/waiting.js';
 import { type ClusterStateMachine, encodeEntry } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
 import { hasLeft } from '../tables/has-left.js';

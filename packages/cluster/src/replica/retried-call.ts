@@ -1,9 +1,9 @@
 /** One call of a user: it is retried while it fails with `unavailable`, unless it may have taken effect. */
 
 import { setTimeout } from 'node:timers/promises';
+import { backoffMs, unlessAborted } from '@understudy/waiting';
 import { toClusterError } from '../channel/to-cluster-error.js';
 import { ClusterError } from '../runtime/errors.js';
-import { backoffMs, unlessAborted } from '../runtime/waiting.js';
 import { checkedInteger } from './options.js';
 
 const RETRY = { baseMs: 10, maxMs: 100 };
@@ -30,7 +30,8 @@ function attemptOnce<Value>({ attempt, signal, endError }: RetriedCall<Value>, t
     const ended = endError();
     if (ended !== null) throw withOutcome(ended, 'not-applied');
     if (signal?.aborted) throw abortError(signal, 'not-applied');
-    return signal === undefined ? attempt(timeoutMs) : abortable(attempt(timeoutMs), signal);
+    if (signal === undefined) return attempt(timeoutMs);
+    return unlessAborted(attempt(timeoutMs), signal, () => Promise.reject(abortError(signal, 'unknown')));
   } catch (error) {
     return Promise.reject(error);
   }
@@ -58,15 +59,6 @@ async function retry<Value>(call: RetriedCall<Value>, beganMs: number, first: Cl
 
 function withOutcome({ code, message, cause, voters }: ClusterError, outcome: ClusterError['outcome']): ClusterError {
   return new ClusterError(code, message, { cause, voters, outcome });
-}
-
-async function abortable<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
-  const done = await unlessAborted(
-    work.then((value) => ({ value })),
-    signal,
-  );
-  if (done === null) throw abortError(signal, 'unknown');
-  return done.value;
 }
 
 function abortError({ reason }: AbortSignal, outcome: ClusterError['outcome']): ClusterError {

@@ -4,9 +4,9 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs } from '@understudy/waiting';
 import type { ClusterReport } from '../records/member-view.js';
 import type { StandbyReport } from '../records/standby-messages.js';
-import { backoffMs } from '../runtime/waiting.js';
 import { type ConnectToMember, reportTo } from './registration-link.js';
 import { clusterOf, ReportExchange } from './report-exchange.js';
 import type { Watch } from './standby-loop.js';

@@ -1,9 +1,7 @@
-/** What locks, leaders, jobs and values share, and how they wait. */
-import { setTimeout as sleep } from 'node:timers/promises';
+/** What locks, leaders, jobs and values share. */
 import type { Keyspace } from '@understudy/client';
 import { ClusterError } from '../contracts/cluster-error.js';
 import type { ClusterLogger } from '../contracts/logger.js';
-import { onAbort } from './on-abort.js';
 
 export interface Context {
   /** The keys of this package. */
@@ -37,47 +35,8 @@ export function keyOf(kind: string, name: string): string {
   return `${kind}/${name.replace(/[%/]/g, encodeURIComponent)}`;
 }
 
-/** Ends early if the signal is aborted. */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  await sleep(ms, undefined, { signal }).catch(() => undefined);
-}
-
-/** Resolves when the work has settled, or the time is over. */
-export function atMost(ms: number, work: Promise<unknown>): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms);
-    const end = (): void => {
-      clearTimeout(timer);
-      resolve();
-    };
-    work.then(end, end);
-  });
-}
-
-/** Rejects with the reason of the signal; the work continues. */
-export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const unlisten = onAbort(signal, () => reject(signal?.reason));
-    void work.then(resolve, reject).then(unlisten);
-  });
-}
-
 export function stopped(what: string): ClusterError {
   return new ClusterError('stopped', `${what} was stopped`);
-}
-
-export interface LinkedController extends AbortController {
-  unlink(): void;
-}
-
-/** Is aborted with any of the sources. Unlike with `AbortSignal.any`, a source that lives long does not keep it. */
-export function linkTo(...sources: readonly (AbortSignal | undefined)[]): LinkedController {
-  const controller = new AbortController();
-  const links = sources.map((source) => onAbort(source, () => controller.abort(source?.reason)));
-  const unlink = (): void => {
-    for (const unlisten of links) unlisten();
-  };
-  return Object.assign(controller, { unlink });
 }
 
 /** Whether the callback has only passed on the abort of its signal, as `fetch` and Node's timers do. */

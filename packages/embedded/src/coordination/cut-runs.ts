@@ -1,5 +1,6 @@
 /** The due times of a job whose runs `leave` has aborted, until another copy takes them over. */
-import { type Context, linkTo, pause } from './context.js';
+import { linkSignals, sleep } from '@understudy/waiting';
+import type { Context } from './context.js';
 import { WatchedValue } from './shared-value.js';
 
 /** If no copy takes them, only the latest are kept. */
@@ -35,9 +36,9 @@ export class CutRuns {
 
   /** Ends early if a run is added. */
   async pause(ms: number, signal: AbortSignal): Promise<void> {
-    const wait = linkTo(signal);
+    const wait = linkSignals(signal);
     const unlisten = this.#times.onChange(() => wait.abort());
-    await pause(ms, wait.signal);
+    await sleep(ms, wait.signal);
     unlisten();
     wait.unlink();
   }

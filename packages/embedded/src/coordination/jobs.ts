@@ -1,20 +1,9 @@
 /** Jobs that run on one copy: every copy wakes at the due time, and the one whose claim succeeds runs it. */
 import { compare, op } from '@understudy/client';
+import { atMost, linkSignals, sleep, unlessAborted } from '@understudy/waiting';
 import { wrong } from '../contracts/arguments.js';
 import { Claim } from './claims.js';
-import {
-  atMost,
-  type Context,
-  endedBy,
-  GRACE_MS,
-  keyOf,
-  linkTo,
-  pause,
-  REPEATABLE,
-  RETRY_MS,
-  stopped,
-  unlessAborted,
-} from './context.js';
+import { type Context, endedBy, GRACE_MS, keyOf, REPEATABLE, RETRY_MS, stopped } from './context.js';
 import { CutRuns } from './cut-runs.js';
 import { Schedule } from './schedule.js';
 
@@ -54,7 +43,7 @@ export class CronJob implements Job {
   readonly #name: string;
   readonly #schedule: Schedule;
   readonly #work: (run: JobRun) => unknown;
-  readonly #stop: ReturnType<typeof linkTo>;
+  readonly #stop: ReturnType<typeof linkSignals>;
   readonly #cutRuns: CutRuns | undefined;
   readonly #running: Promise<void>;
   #current: Promise<void> | undefined;
@@ -70,7 +59,7 @@ export class CronJob implements Job {
     this.#name = name;
     this.#schedule = new Schedule(expression, timezone);
     this.#work = work;
-    this.#stop = linkTo(context.leaving);
+    this.#stop = linkSignals(context.leaving);
     this.#cutRuns = retryOnLeave ? new CutRuns(context, name) : undefined;
     const close = (): void => {
       this.#stop.unlink();
@@ -122,14 +111,14 @@ export class CronJob implements Job {
         done = due;
       } catch (error) {
         if (!signal.aborted) logger.warn({}, explain(`the job ${JSON.stringify(this.#name)} waits`, error).message);
-        await pause(RETRY_MS, signal);
+        await sleep(RETRY_MS, signal);
       }
     }
   }
 
   async #sleepUntil(time: Date): Promise<void> {
     const ms = Math.min(MAX_SLEEP_MS, Math.max(1, time.getTime() - Date.now()));
-    if (this.#cutRuns === undefined) await pause(ms, this.#stop.signal);
+    if (this.#cutRuns === undefined) await sleep(ms, this.#stop.signal);
     else if (this.#cutRuns.isEmpty) await this.#cutRuns.pause(ms, this.#stop.signal);
   }
 
@@ -161,7 +150,7 @@ export class CronJob implements Job {
 
   async #run(due: Date): Promise<void> {
     // A signal for each run, so that the listeners of one end with it.
-    const { signal, unlink } = linkTo(this.#stop.signal);
+    const { signal, unlink } = linkSignals(this.#stop.signal);
     const { leaving, logger } = this.#context;
     const call = async (): Promise<unknown> => this.#work({ due: new Date(due), signal });
     const running = call().catch((err: unknown) => {

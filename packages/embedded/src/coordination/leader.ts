@@ -1,7 +1,8 @@
 /** A lock that a copy asks for again and again, and keeps for as long as it can. */
 import { once } from 'node:events';
+import { atMost, linkSignals, sleep } from '@understudy/waiting';
 import type { ClusterError } from '../contracts/cluster-error.js';
-import { atMost, type Context, endedBy, GRACE_MS, keyOf, linkTo, pause, RETRY_MS, stopped } from './context.js';
+import { type Context, endedBy, GRACE_MS, keyOf, RETRY_MS, stopped } from './context.js';
 import type { Hold, LockOptions, Locks } from './locks.js';
 
 export type LeadOptions = Pick<LockOptions, 'ttlSeconds'>;
@@ -24,7 +25,7 @@ export function lead(
   { ttlSeconds }: LeadOptions,
 ): Leader {
   const what = `the leadership of ${JSON.stringify(name)}`;
-  const stop = linkTo(context.leaving);
+  const stop = linkSignals(context.leaving);
   let current: Hold | undefined;
   /** Ends the present term, although its callback still runs. */
   let abandon = (): void => undefined;
@@ -54,15 +55,15 @@ export function lead(
     const { signal } = stop;
     while (!signal.aborted) {
       // A leadership that ends with an error gets an aborted signal too: the callback may have started something.
-      const turn = linkTo(signal);
+      const turn = linkSignals(signal);
       const endTerm = (): void => turn.abort(stopped(what));
       try {
         const serve = (hold: Hold): Promise<boolean> => termUnlessAbandoned(hold).finally(endTerm);
         const ok = await locks.run(keyOf('leaders', name), what, serve, { ttlSeconds, ends: turn.signal });
-        if (!ok) await pause(AFTER_ERROR_MS, signal);
+        if (!ok) await sleep(AFTER_ERROR_MS, signal);
       } catch (error) {
         if (!signal.aborted) context.logger.warn({}, (error as ClusterError).message);
-        await pause(RETRY_MS, signal);
+        await sleep(RETRY_MS, signal);
       }
       turn.unlink();
     }

@@ -5,7 +5,8 @@
  */
 import { once } from 'node:events';
 import type { ClientError, LeaseKeeper } from '@understudy/client';
-import { atMost, type Context, linkTo, REPEATABLE, unlessAborted } from './context.js';
+import { atMost, linkSignals, unlessAborted } from '@understudy/waiting';
+import { type Context, REPEATABLE } from './context.js';
 import type { Epoch } from './epoch.js';
 import { newLeaseId } from './older-copies.js';
 import type { Tokens } from './tokens.js';
@@ -81,7 +82,7 @@ export class LeasePool {
     const { lease: leases } = this.#context.keys;
     const { id, ttl } = await this.#create(ttlSeconds, signal);
     const keeper = leases.keepAlive(id, { ttl });
-    const wait = linkTo(signal, keeper.lostSignal);
+    const wait = linkSignals(signal, keeper.lostSignal);
     try {
       // Only a renewal tells how long the lease lasts, since the answer to the grant may have waited. The epoch is read
       // after the grant: so a lock on this lease has the epoch of the cluster that it is held in.

@@ -1,7 +1,8 @@
 /** Runs a callback while a lock of the client is held. Leaders are built on it too. */
 import type { ClientError, Lock } from '@understudy/client';
+import { linkSignals } from '@understudy/waiting';
 import { ClusterError } from '../contracts/cluster-error.js';
-import { type Context, linkTo } from './context.js';
+import type { Context } from './context.js';
 import type { Lease, LeasePool } from './lease-pool.js';
 import type { Tokens } from './tokens.js';
 
@@ -54,8 +55,8 @@ export class Locks {
 
   /** `what` names the lock in errors. */
   async run<T>(key: string, what: string, work: (hold: Hold) => T, options: RunOptions): Promise<Awaited<T>> {
-    const stop = linkTo(this.#context.leaving, options.ends);
-    const wait = options.signal === undefined ? stop : linkTo(stop.signal, options.signal);
+    const stop = linkSignals(this.#context.leaving, options.ends);
+    const wait = options.signal === undefined ? stop : linkSignals(stop.signal, options.signal);
     try {
       const taken = await this.#take(key, what, options, wait.signal);
       const unlisten = this.#tokens.onSuperseded(taken.token, () => {

@@ -1,6 +1,7 @@
 /** The app's locks. Callers queue in this process, and only the first of each name has a place in the cluster's queue. */
+import { linkSignals } from '@understudy/waiting';
 import { ClusterError } from '../contracts/cluster-error.js';
-import { keyOf, linkTo } from './context.js';
+import { keyOf } from './context.js';
 import { currentScopes, endScope, isActive, runInScope, type Scope } from './lock-scopes.js';
 import { DEFAULT_TTL_SECONDS, type Hold, LockBusy, type LockOptions, type Locks, type RunOptions } from './locks.js';
 import { Turns } from './turns.js';
@@ -50,7 +51,7 @@ export class NamedLocks {
     const text = `${what} was requested inside its own callback; locks are not reentrant (waited ${seconds} s)`;
     // Made here, so that its stack shows the request.
     const deadlock = new ClusterError('invalid-argument', text);
-    const wait = linkTo(signal);
+    const wait = linkSignals(signal);
     const timer = setTimeout(() => {
       if (isActive(holder)) wait.abort(deadlock);
     }, seconds * 1000);

@@ -4,7 +4,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { ClientError } from '@understudy/client';
-import { type Context, linkTo, pause, REPEATABLE, RETRY_MS } from './context.js';
+import { linkSignals, sleep } from '@understudy/waiting';
+import { type Context, REPEATABLE, RETRY_MS } from './context.js';
 
 /** The upper bits of a lease whose owner checks the term. */
 const LEASE_TAG = 0x75e3n;
@@ -31,7 +32,7 @@ export async function olderCopyTakesLocks(context: Context, signal: AbortSignal)
   const { revision } = (await context.keys.put(MARKER_KEY, '', { ...REPEATABLE, signal })).header;
   if (!(await hasOlderRequest(context, revision - RECENT_REVISIONS, revision, signal))) return false;
   context.logger.info({}, `a lock waits up to ${REUSE_MS / 1000} s for the leases of an older release`);
-  const wait = linkTo(signal);
+  const wait = linkSignals(signal);
   try {
     const ended = untilUnusable(context, wait.signal).then(() => false);
     return await Promise.race([hasOlderRequest(context, revision, Infinity, wait.signal), ended]);
@@ -43,7 +44,7 @@ export async function olderCopyTakesLocks(context: Context, signal: AbortSignal)
 
 async function untilUnusable(context: Context, signal: AbortSignal): Promise<void> {
   const deadlineMs = performance.now() + REUSE_MS;
-  do await pause(RETRY_MS, signal);
+  do await sleep(RETRY_MS, signal);
   while (performance.now() < deadlineMs && (await hasUntaggedLease(context, signal)));
 }
 

@@ -1,9 +1,10 @@
 /** A JSON value that each copy keeps in memory: the client's `view` follows it, and its `update` changes it. */
 import { isPromise } from 'node:util/types';
 import type { ClientError, KeyValue, LiveView } from '@understudy/client';
+import { type LinkedSignal, linkSignals, sleep } from '@understudy/waiting';
 import { checkFunction } from '../contracts/arguments.js';
 import { ClusterError } from '../contracts/cluster-error.js';
-import { type Context, keyOf, type LinkedController, linkTo, pause, RETRY_MS } from './context.js';
+import { type Context, keyOf, RETRY_MS } from './context.js';
 import { decodeFrozen, encode } from './json.js';
 import { outsideLocks } from './lock-scopes.js';
 
@@ -34,7 +35,7 @@ export class WatchedValue<T> implements SharedValue<T> {
   readonly #writerKey: string;
   readonly #initial: string;
   readonly #listeners = new Set<{ readonly listener: (value: T) => unknown }>();
-  readonly #closed: LinkedController;
+  readonly #closed: LinkedSignal;
   #opened: Promise<this> | undefined;
   #text: string;
   #current: T;
@@ -48,7 +49,7 @@ export class WatchedValue<T> implements SharedValue<T> {
   constructor(context: Context, name: string, initial: string) {
     this.#context = context;
     this.#history = context.keys.clusterSignal;
-    this.#closed = linkTo(context.leaving);
+    this.#closed = linkSignals(context.leaving);
     this.#name = name;
     this.#key = keyOf('values', name);
     this.#writerKey = keyOf('writers', name);
@@ -110,7 +111,7 @@ export class WatchedValue<T> implements SharedValue<T> {
       } catch (error) {
         signal.throwIfAborted();
         if (isFirst && attempt === 1) logger.warn({}, explain(`${this.#what} cannot be read yet`, error).message);
-        await pause(RETRY_MS, signal);
+        await sleep(RETRY_MS, signal);
       }
     }
   }

@@ -4,7 +4,8 @@
  * publishes its highest token there as the floor: the epoch rises above it, and holds with lower tokens are aborted.
  * The copy that had the highest token may be gone, so a copy that comes from a later epoch publishes the clock.
  */
-import { type Context, pause, RETRY_MS } from './context.js';
+import { sleep } from '@understudy/waiting';
+import { type Context, RETRY_MS } from './context.js';
 import { clockToken, currentEpoch, type Epoch } from './epoch.js';
 import { WatchedValue } from './shared-value.js';
 
@@ -39,7 +40,7 @@ export class Tokens {
     const { leaving } = this.#context;
     // A read that began earlier may be answered by the former cluster.
     await this.#epochRead?.catch(() => undefined);
-    while (!leaving.aborted && !(await this.epoch().catch(() => undefined))) await pause(RETRY_MS, leaving);
+    while (!leaving.aborted && !(await this.epoch().catch(() => undefined))) await sleep(RETRY_MS, leaving);
   }
 
   /** Undefined if the token would not be above the floor. The next epoch that is read is high enough. */

@@ -1,5 +1,5 @@
 /** The callers of this process take turns for each key, in the order in which they asked. */
-import { onAbort } from './on-abort.js';
+import { onAbort } from '@understudy/waiting';
 
 interface Waiter {
   resolve(): void;

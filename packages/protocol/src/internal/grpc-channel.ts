@@ -1,8 +1,8 @@
 // A gRPC client on one HTTP/2 session, which the caller dials. It never reconnects or retries, and fails with RpcError.
 import type { ClientHttp2Session } from 'node:http2';
+import { withTimeout } from '@understudy/waiting';
 import { GRPC_PREFIX_BYTES } from '../grpc/grpc-message.js';
 import { GrpcStream, unavailable } from './grpc-stream.js';
-import { withTimeout } from './with-timeout.js';
 
 export interface UnaryOptions {
   /** etcd's authentication token. */

@@ -1,10 +1,10 @@
 // The response messages of one gRPC call. They are buffered, up to a limit, until the caller takes them.
 import type { ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
+import { withTimeout } from '@understudy/waiting';
 import { RpcError } from '../errors/rpc-error.js';
 import { StatusCode, toStatusCode } from '../errors/status-code.js';
 import { decodeGrpcStatusText } from '../grpc/grpc-headers.js';
 import { GrpcMessageReader } from '../grpc/grpc-message-reader.js';
-import { withTimeout } from './with-timeout.js';
 
 /** `take` stops adding messages to a batch at this size. */
 const BATCH_BYTES = 1024 * 1024;

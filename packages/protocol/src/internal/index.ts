@@ -1,7 +1,6 @@
 // Code that Understudy's own packages share. It is not a public API, and may change in any release.
 // Browsers load it too, so it imports only types from `node:*`.
 export { parseHexId, withJsonIds } from '../wire/ids.js';
-export { backoffMs } from './backoff.js';
 export { binaryBytes, parseSize, quotaUsage } from './byte-sizes.js';
 export {
   type ClusterHealth,
@@ -36,4 +35,3 @@ export {
   type Task,
 } from './scheduler.js';
 export { whyUnexpanded } from './unexpanded-path.js';
-export { withTimeout } from './with-timeout.js';

@@ -1,4 +1,5 @@
 /** The time that the asynchronous shell runs on. Tests and embedders may replace it; the decision logic has none. */
+import { after } from '@understudy/waiting';
 
 export interface Clock {
   /** Milliseconds, monotonic. */
@@ -7,18 +8,4 @@ export interface Clock {
   after(delayMs: number, callback: () => void): () => void;
 }
 
-/** A timer of Node with a longer delay fires at once. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
-
-export const systemClock: Clock = {
-  now: () => performance.now(),
-  after: (delayMs, callback) => {
-    let timer: NodeJS.Timeout;
-    const wait = (leftMs: number): void => {
-      timer =
-        leftMs > MAX_TIMER_MS ? setTimeout(wait, MAX_TIMER_MS, leftMs - MAX_TIMER_MS) : setTimeout(callback, leftMs);
-    };
-    wait(delayMs);
-    return () => clearTimeout(timer);
-  },
-};
+export const systemClock: Clock = { now: () => performance.now(), after };

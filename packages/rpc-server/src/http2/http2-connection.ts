@@ -7,7 +7,7 @@
  * an empty call, where this one takes 12 (Node 20, 256 in flight).
  */
 import type { Duplex } from 'node:stream';
-import { MAX_TIMER_MS } from '../calls/deadline-timer.js';
+import { MAX_TIMER_MS } from '@understudy/waiting';
 import { EndedStreams } from './ended-streams.js';
 import type { HeaderList } from './header-list.js';
 import { Http2Endpoint, LAST_STREAM_IDS, type ReceiveLimits } from './http2-endpoint.js';

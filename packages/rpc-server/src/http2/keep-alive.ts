@@ -2,7 +2,7 @@
  * Pings of one connection, in both directions. A client that sends nothing for a long time is pinged, and disconnected
  * if it does not answer. One that pings too often is disconnected too, as by gRPC's own servers.
  */
-import { MAX_TIMER_MS } from '../calls/deadline-timer.js';
+import { MAX_TIMER_MS } from '@understudy/waiting';
 import type { Http2Connection } from './http2-connection.js';
 import { ErrorCode } from './http2-errors.js';
 

@@ -3,8 +3,8 @@
  * has for that version, so the peer may be behind, ahead, or corrupt elsewhere.
  */
 import { isDamagedRecord, type StoredVersion } from '@understudy/mvcc';
-import { backoffMs } from '@understudy/protocol/internal';
 import type { StoreRecord } from '@understudy/store';
+import { backoffMs } from '@understudy/waiting';
 import { nameOf } from '../database/store-keys.js';
 import { coalesced } from './coalesced.js';
 import { type Context, pause } from './context.js';

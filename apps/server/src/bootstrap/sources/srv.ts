@@ -6,8 +6,8 @@
 
 import { askCluster, type Dial, hostOf } from '@understudy/cluster/internal';
 import { ConfigError, sameUrls } from '@understudy/data-dir';
-import { withTimeout } from '@understudy/protocol/internal';
 import type { ClusterReport } from '@understudy/state-machine';
+import { withTimeout } from '@understudy/waiting';
 import type { Config } from '../../config/config.js';
 import { expectedMembers } from '../../config/initial-cluster.js';
 import { lookUpPeers, type SrvAnswer, type SrvConfig, whyNoPeers } from '../../config/srv-discovery.js';

@@ -1,5 +1,5 @@
 /** Flags for the limits of client requests and for client connections. */
-import { MAX_TIMER_MS } from '@understudy/rpc-server';
+import { MAX_TIMER_MS } from '@understudy/waiting';
 import { type FlagGroup, INTERVAL_RANGE_MS } from './flag.js';
 
 /** With its envelope and the entries before it, a request must fit into one message between members. */

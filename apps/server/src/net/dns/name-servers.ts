@@ -3,7 +3,7 @@
  * first. A server that has missed its last question is still asked first, but the next one is asked soon after it.
  */
 import { Resolver } from 'node:dns/promises';
-import { withTimeout } from '@understudy/protocol/internal';
+import { withTimeout } from '@understudy/waiting';
 import { candidatesOf, type ResolverSettings } from './system-files.js';
 
 /** How long an answer is waited for if another one would do. */

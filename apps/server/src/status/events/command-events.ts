@@ -3,8 +3,8 @@
  * refused, or that changed nothing, leaves no event: programs retry some until they are accepted.
  */
 
-import { withTimeout } from '@understudy/protocol/internal';
 import { type ServiceTable, toRpcError } from '@understudy/rpc-server';
+import { withTimeout } from '@understudy/waiting';
 import type { Member } from '../../member/member.js';
 import { type CommandWords, wordsFor } from './command-words.js';
 import type { EventRecorder, NewEvent } from './event-recorder.js';

@@ -13,8 +13,8 @@ import {
   type PlanHold,
   type StandbyEntry,
 } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
 import type { ServiceTable } from '@understudy/rpc-server';
+import { withTimeout } from '@understudy/waiting';
 import type { Access } from '../../auth/access.js';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';

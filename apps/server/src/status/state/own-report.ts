@@ -1,7 +1,7 @@
 /** What this member says about itself: its release, since when it runs, and its disk. */
 
 import type { IntegrityReport, MemberReport } from '@understudy/protocol';
-import { withTimeout } from '@understudy/protocol/internal';
+import { withTimeout } from '@understudy/waiting';
 import { ownProblems } from '../../member/health/problems.js';
 import { logEndOf } from '../../member/log-end.js';
 import type { Member } from '../../member/member.js';

@@ -12,10 +12,11 @@ export const ENDED = 'ended';
 const callbacksBySignal = new WeakMap<AbortSignal, Callbacks>();
 
 /**
- * Calls back when the signal is aborted; it must not be aborted yet.
+ * Calls back when the signal is aborted. Like a listener, the callback never runs if the signal is aborted already.
  * @returns a function that removes the callback
  */
-export function onAbort(signal: AbortSignal, callback: () => void): () => void {
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+  if (signal === undefined) return () => {};
   const callbacks = callbacksBySignal.get(signal) ?? listen(signal);
   const { set, fire } = callbacks;
   set.add(callback);
@@ -36,6 +37,23 @@ function listen(signal: AbortSignal): Callbacks {
   callbacksBySignal.set(signal, callbacks);
   signal.addEventListener('abort', fire, { once: true });
   return callbacks;
+}
+
+/**
+ * Settles like `work`, unless the signal is aborted first: then it settles with what `whenAborted` returns, and by default
+ * rejects with the signal's reason. The work continues.
+ */
+export function unlessAborted<T, Fallback = never>(
+  work: Promise<T>,
+  signal: AbortSignal | undefined,
+  whenAborted: () => Fallback | Promise<Fallback> = () => Promise.reject(signal?.reason),
+): Promise<T | NoInfer<Fallback>> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => resolve(whenAborted());
+    if (signal?.aborted) abort();
+    const unlisten = onAbort(signal, abort);
+    work.finally(unlisten).then(resolve, reject);
+  });
 }
 
 export interface LinkedSignal {

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { linkSignals, onAbort } from '../src/runtime/abort-signals.js';
+import { deferred, linkSignals, onAbort, unlessAborted } from '../src/index.js';
 
 const listeners = (signal: AbortSignal): number => getEventListeners(signal, 'abort').length;
 
@@ -25,6 +25,27 @@ describe('onAbort', () => {
     leave();
     abort.abort();
     expect(heard).toEqual(['stayed']);
+  });
+});
+
+describe('unlessAborted', () => {
+  it('settles like the work, and leaves no listener', async () => {
+    const { signal } = new AbortController();
+    await expect(unlessAborted(Promise.resolve(7), signal)).resolves.toBe(7);
+    await expect(unlessAborted(Promise.reject(new Error('broken')), signal)).rejects.toThrow('broken');
+    expect(listeners(signal)).toBe(0);
+  });
+
+  it('settles with the fallback instead, if there is one', async () => {
+    expect(await unlessAborted(deferred().promise, AbortSignal.abort(), () => null)).toBeNull();
+  });
+
+  it('rejects with the reason of a signal that is aborted before or during the work', async () => {
+    const stop = new AbortController();
+    const during = unlessAborted(deferred().promise, stop.signal);
+    stop.abort('enough');
+    await expect(during).rejects.toBe('enough');
+    await expect(unlessAborted(Promise.resolve(7), stop.signal)).rejects.toBe('enough');
   });
 });
 

@@ -1,8 +1,8 @@
-// Timeouts for work, and waits; a signal ends both early.
-import { linkSignals, onAbort } from './abort-signals.js';
+// Timeouts and waits of any length. A timeout ends the wait, and never cancels the work.
+import { linkSignals, onAbort } from './signals.js';
 
-/** A timer with a longer delay fires at once. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
+/** A timer with a longer delay (about 25 days) fires at once. */
+export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface TimeLimit {
   /** Aborted when the time is over, or with the given signal. */
@@ -47,6 +47,29 @@ export function after(ms: number, task: () => void): () => void {
   };
   wait(ms);
   return () => clearTimeout(timer);
+}
+
+/**
+ * Settles like `work`, unless `timeoutMs` passes first: then it settles with what `onTimeout` returns or throws, by
+ * default with undefined, and a later rejection of `work` is ignored. An undefined `timeoutMs` means no limit.
+ */
+export function withTimeout<T, Fallback = undefined>(
+  work: Promise<T>,
+  timeoutMs: number | undefined,
+  onTimeout?: () => Fallback,
+): Promise<T | NoInfer<Fallback>> {
+  if (timeoutMs === undefined || timeoutMs > MAX_TIMER_MS) return work;
+  return new Promise((resolve, reject) => {
+    const expire = (): void => {
+      try {
+        resolve(onTimeout?.() as Fallback);
+      } catch (error) {
+        reject(error);
+      }
+    };
+    const timer = setTimeout(expire, Math.max(0, timeoutMs));
+    work.finally(() => clearTimeout(timer)).then(resolve, reject);
+  });
 }
 
 /** Resolves when the work has settled, or the time is over. The work continues, and its failure is ignored. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { backoffMs } from '../src/internal/backoff.js';
+import { backoffMs } from '../src/index.js';
 
 const POLICY = { baseMs: 50, maxMs: 2000 };
 

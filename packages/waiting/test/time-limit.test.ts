@@ -1,6 +1,6 @@
 // Times beyond the 25 days of a timer: a lease of three months is renewed after one, and not at once.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { limitTime, sleep } from '../src/runtime/time-limit.js';
+import { limitTime, sleep } from '../src/index.js';
 
 const MONTH_MS = 30 * 24 * 3_600_000;
 

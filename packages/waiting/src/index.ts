@@ -1,0 +1,4 @@
+export { backoffMs } from './backoff.js';
+export { deferred } from './deferred.js';
+export { checkedOnRead, ENDED, isAborted, type LinkedSignal, linkSignals, onAbort, unlessAborted } from './signals.js';
+export { after, atMost, limitTime, MAX_TIMER_MS, sleep, withTimeout } from './timeouts.js';
