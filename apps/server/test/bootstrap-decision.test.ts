@@ -16,7 +16,6 @@ import { type ClusterReport, formatId, type MemberRecord, type MemberView } from
 import { describe, expect, it } from 'vitest';
 import { decide } from '../src/bootstrap/decide.js';
 import type { Answers } from '../src/bootstrap/decision.js';
-import { ownListDigest } from '../src/bootstrap/same-list.js';
 import { WipedError } from '../src/bootstrap/wiped-mark.js';
 import { type Config, resolveOptions } from '../src/config/config.js';
 import { NO_HOSTS } from '../src/config/discovered-hosts.js';
@@ -317,8 +316,11 @@ describe('with --bootstrap-expect or SRV records,', () => {
   });
 
   describe('a machine that compares the lists', () => {
-    const listing = (host: string, hosts: string, count = 3) =>
-      empty(host, { view: ownListDigest(list(hosts, count, host)) });
+    const listing = (host: string, hosts: string, count = 3) => {
+      const options = { ...list(hosts, count, host), nonce: '' };
+      const decision = decide(EMPTY, { machines: [unsure('z')], reports: [] }, options);
+      return empty(host, { view: decision.kind === 'wait' ? decision.view : undefined });
+    };
     const [b, otherC] = [listing('b', 'abc'), listing('c', 'cde')];
     const differs = waits(/differ from those of http:..c.test:1;/);
     const bySrv = { config: { ...usual.config, srv: { names: { http: '', https: '' }, expect: 3 } } };

@@ -50,8 +50,6 @@ export class ConfigError extends Error {
   }
 }
 
-export function withConfigErrors<Args extends unknown[], Result>(
-  work: (...args: Args) => Promise<Result>,
-): (...args: Args) => Promise<Result> {
-  return (...args) => work(...args).catch((error: unknown) => Promise.reject(ConfigError.from(error)));
+export function throwAsConfigError(error: unknown): never {
+  throw ConfigError.from(error);
 }

@@ -4,36 +4,30 @@ import { join } from 'node:path';
 import {
   type DataDirectory,
   dataDirectoryOf,
-  finishReplacement as finish,
-  hasMemberData as hasData,
-  installCopy as install,
-  namesIn as list,
+  finishReplacement,
   listArchives,
-  lockMember as lock,
   lockStandby as lockAsStandby,
   makeDirectory as make,
+  namesIn,
   readStandbyInfo as readInfo,
-  replaceMember as replace,
   setMemberAside,
   isUnused as unused,
 } from '@understudy/cluster/internal';
 import { type Disk, systemDisk } from '@understudy/store';
-import { ConfigError, withConfigErrors } from './config-error.js';
+import { ConfigError, throwAsConfigError } from './config-error.js';
 
-export const finishReplacement = withConfigErrors(finish);
-export const hasMemberData = withConfigErrors(hasData);
-export const installCopy = withConfigErrors(install);
+function withConfigErrors<Args extends unknown[], Result>(work: (...args: Args) => Promise<Result>) {
+  return (...args: Args): Promise<Result> => work(...args).catch(throwAsConfigError);
+}
+
 /** Whether the directory has never belonged to a cluster. */
 export const isUnused = withConfigErrors(unused);
-export const lockMember = withConfigErrors(lock);
 /** Resolves with a function to unlock the directory. Throws ConfigError if another process has the lock. */
 export const lockStandby = withConfigErrors(lockAsStandby);
 /** Throws ConfigError if the directory cannot be made. */
 export const makeDirectory = withConfigErrors(make);
 /** Null if there is no standby file. Throws ConfigError if it cannot be read. */
 export const readStandbyInfo = withConfigErrors(readInfo);
-export const replaceMember = withConfigErrors(replace);
-const namesIn = withConfigErrors(list);
 
 /** How many removed members' data is kept, for later analysis. */
 const ARCHIVES_KEPT = 2;
@@ -41,7 +35,7 @@ const ARCHIVES_KEPT = 2;
 /** Throws ConfigError if the directory cannot be used, or is one of etcd. */
 export async function openDataDirectory(path: string, disk: Disk = systemDisk): Promise<DataDirectory> {
   await refuseEtcdDirectory(path, disk);
-  await finishReplacement(path, disk);
+  await finishReplacement(path, disk).catch(throwAsConfigError);
   await makeDirectory(dataDirectoryOf(path).member, path, disk);
   return dataDirectoryOf(path);
 }
@@ -52,17 +46,17 @@ export async function openDataDirectory(path: string, disk: Disk = systemDisk): 
  */
 export async function findStoppedMember(path: string): Promise<DataDirectory> {
   await refuseEtcdDirectory(path);
-  await finishReplacement(path);
+  await finishReplacement(path).catch(throwAsConfigError);
   return dataDirectoryOf(path);
 }
 
 /** Throws ConfigError if this is a data directory of etcd, unless it also contains a log of Understudy. */
 export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk): Promise<void> {
   const { member, wal } = dataDirectoryOf(path);
-  const logNames = await namesIn(wal, disk);
+  const list = (folder: string) => namesIn(folder, disk).catch(throwAsConfigError);
+  const logNames = await list(wal);
   if (logNames.includes('identity')) return;
-  if (!logNames.some((name) => name.endsWith('.wal')) && !(await namesIn(join(member, 'snap'), disk)).includes('db'))
-    return;
+  if (!logNames.some((name) => name.endsWith('.wal')) && !(await list(join(member, 'snap'))).includes('db')) return;
   const finding = `${path} is the data directory of an etcd, which has other files`;
   throw ConfigError.forFlag(
     'data-dir',

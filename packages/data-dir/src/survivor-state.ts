@@ -3,8 +3,9 @@
  * rebuilt from the log or reassembled, which loses nothing. Only a salvage accepts a loss.
  */
 import { basename, join } from 'node:path';
-import { copyDisk, type DataDirectory } from '@understudy/cluster/internal';
-import type { SnapshotMeta } from '@understudy/raft-core';
+import { batchesAfter, type DataDirectory } from '@understudy/cluster/internal';
+import { EntryType, type SnapshotMeta } from '@understudy/raft-core';
+import { isProposal, proposalView } from '@understudy/raft-node/internal';
 import {
   openDamagedState,
   ReplicatedState,
@@ -13,9 +14,9 @@ import {
   StateDirectory,
   salvageState,
 } from '@understudy/state-machine';
+import type { Disk } from '@understudy/store';
 import type { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
-import { commandsAfter } from './logged-commands.js';
 import { keepFaultyLogs } from './store-logs.js';
 
 /** The folder of a member in which a salvage keeps the damaged states. Nothing deletes it. */
@@ -33,9 +34,10 @@ export interface SurvivorState {
 export async function openSurvivorState(
   copy: DataDirectory,
   log: WalLevel,
+  disk: Disk,
   mode: RecoveryMode,
 ): Promise<SurvivorState> {
-  const directory = await StateDirectory.open(copy.state, copyDisk);
+  const directory = await StateDirectory.open(copy.state, disk);
   await keepFaultyLogs(directory);
   const found: string[] = [];
   const state = await ReplicatedState.open({ directory, mvccOptions: {}, onDamage: (damage) => found.push(damage) });
@@ -81,6 +83,13 @@ function salvage(directory: StateDirectory, log: WalLevel): Promise<Salvaged> {
   });
 }
 
+/** The data that the state machine gets from the entries after `index`. */
+async function* commandsAfter(log: WalLevel, index: number): AsyncGenerator<Uint8Array> {
+  for await (const entries of batchesAfter(log, index)) {
+    for (const { type, data } of entries) if (type === EntryType.Normal && isProposal(data)) yield proposalView(data);
+  }
+}
+
 /** The server would discard them as soon as it has verified the salvaged state, which has less. */
 async function keepOriginals({ member }: DataDirectory, directory: StateDirectory): Promise<void> {
   await directory.disk.makeFolder(join(member, ORIGINALS));
@@ -91,5 +100,5 @@ async function keepOriginals({ member }: DataDirectory, directory: StateDirector
 
 async function openInPlace(copy: DataDirectory, directory: StateDirectory, path: string): Promise<ReplicatedState> {
   await directory.replaceCurrent(path);
-  return ReplicatedState.open({ directory: await StateDirectory.open(copy.state, copyDisk), mvccOptions: {} });
+  return ReplicatedState.open({ directory: await StateDirectory.open(copy.state, directory.disk), mvccOptions: {} });
 }

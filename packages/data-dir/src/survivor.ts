@@ -4,29 +4,27 @@
  */
 
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import {
   type DataDirectory,
   dataDirectoryOf,
   type ForcedCluster,
-  forceNewCluster,
-  isRemovedAtEnd,
-  newClusterId,
+  formatId,
+  hasMemberData,
+  listArchives,
   ownerOfArchive,
   partsOf,
-  recordRecovery,
-  withNewMemberId,
+  recoverMember,
+  rehearseRecovery,
 } from '@understudy/cluster/internal';
 import { RaftNode, type Transport } from '@understudy/raft-node';
 import type { Losses } from '@understudy/state-machine';
 import { readAppliedEntry } from '@understudy/state-machine/internal';
-import { makeScratchDirectory, systemDisk } from '@understudy/store';
-import { WalLevel } from '@understudy/wal-level';
-import { copyMember, offerArchives, restoreArchive } from './archived-member.js';
+import { type Disk, systemDisk } from '@understudy/store';
+import type { WalLevel } from '@understudy/wal-level';
 import { bumpRevision } from './bump-revision.js';
 import { checkLog } from './check-log.js';
-import { ConfigError } from './config-error.js';
-import { findStoppedMember, replaceMember } from './data-directory.js';
+import { ConfigError, throwAsConfigError } from './config-error.js';
+import { findStoppedMember, refuseEtcdDirectory } from './data-directory.js';
 import { ORIGINALS, openSurvivorState, type RecoveryMode, type SurvivorState } from './survivor-state.js';
 
 export interface Survivor extends ForcedCluster {
@@ -68,33 +66,44 @@ export async function inspectRecovery(
 ): Promise<{ survivor: Survivor; raisedRevision: number }> {
   const owner = ownerOfArchive(dataDir);
   const { member } = owner === null ? await findStoppedMember(dataDir) : partsOf(dataDir);
-  if (owner === null) await offerArchives(dataDir);
+  if (owner === null) await offerArchives(dataDir).catch(throwAsConfigError);
   const { report } = await checkLog(member);
   if (report.verdict === 'new') throw new ConfigError(`${dataDir} has no log of a member`);
   if (report.identityFault !== null) {
     throw new ConfigError(`it is not known which member the log in ${dataDir} is of: ${report.identityFault}`);
   }
-  const scratch = await makeScratchDirectory('understudy-recover');
-  try {
-    const copy = dataDirectoryOf(scratch.path);
-    await copyMember(member, copy.member);
-    const { forced, revision, raisedRevision, losses } = await withSurvivor(copy, mode, async (log, opened) => {
-      const outcome = await forceNewCluster(log, opened.state);
-      return { forced: outcome, ...(await replay(log, opened, bump)) };
-    });
-    const { damage, acknowledged, recovery } = report;
-    const survivor = {
-      ...forced,
-      memberId: report.identity?.memberId ?? forced.memberId,
-      revision,
-      ...(losses && { salvage: { ...losses, originals: join(dataDirectoryOf(owner ?? dataDir).member, ORIGINALS) } }),
-      damage: damage === null ? null : `${damage.what} ${damage.where}: ${damage.detail}`,
-      acknowledgedIndex: Math.max(forced.lastIndex, acknowledged?.lastIndex ?? 0, recovery?.highWaterIndex ?? 0),
-    };
-    return { survivor, raisedRevision };
-  } finally {
-    await scratch.remove();
-  }
+  const { forced, revision, raisedRevision, losses } = await rehearseRecovery(dataDir, {
+    ...survivorHost(mode),
+    finish: async (forced, log, opened) => ({ forced, ...(await replay(log, opened, bump)) }),
+  });
+  const { damage, acknowledged, recovery } = report;
+  const survivor = {
+    ...forced,
+    memberId: report.identity?.memberId ?? forced.memberId,
+    revision,
+    ...(losses && { salvage: { ...losses, originals: join(dataDirectoryOf(owner ?? dataDir).member, ORIGINALS) } }),
+    damage: damage === null ? null : `${damage.what} ${damage.where}: ${damage.detail}`,
+    acknowledgedIndex: Math.max(forced.lastIndex, acknowledged?.lastIndex ?? 0, recovery?.highWaterIndex ?? 0),
+  };
+  return { survivor, raisedRevision };
+}
+
+/** Throws ConfigError if the directory has archives only. They may be of any age, so the operator has to name one. */
+async function offerArchives(dataDir: string): Promise<void> {
+  if (await hasMemberData(dataDir)) return;
+  const paths = (await listArchives(dataDir, systemDisk)).map(({ name }) => join(dataDir, name));
+  const archives = await Promise.all(paths.reverse().map(describeArchive));
+  if (archives.length === 0) return;
+  throw new ConfigError(
+    `${dataDir} has no log of a member, but has data that was set aside, the newest first: ${archives.join(', ')}. Run "understudyctl recover FOLDER --dry-run" on such a folder of each machine, and recover the one with the highest last term, then the highest last index, with --bump-revision 1000000000`,
+  );
+}
+
+async function describeArchive(path: string): Promise<string> {
+  const checked = await checkLog(path).catch((error: Error) => error);
+  if (checked instanceof Error) return `${path} (${checked.message})`;
+  const { identity, lastIndex } = checked.report;
+  return `${path} (cluster ${identity === null ? 'unknown' : formatId(identity.clusterId)}, last index ${lastIndex})`;
 }
 
 /**
@@ -111,47 +120,28 @@ export function salvageSurvivor(dataDir: string): Promise<ForcedCluster> {
 }
 
 /** `recoverSurvivor` or `salvageSurvivor`, with options. */
-export function recover(dataDir: string, options: RecoveryOptions): Promise<ForcedCluster> {
+export async function recover(dataDir: string, options: RecoveryOptions): Promise<ForcedCluster> {
   const { mode, bumpRevision: bump = 0, inspected } = options;
-  const change = (copy: DataDirectory): Promise<ForcedCluster> =>
-    withSurvivor(copy, mode, async (log, opened) => {
-      const { state } = opened;
-      const forced = await forceNewCluster(log, state);
+  await refuseEtcdDirectory(ownerOfArchive(dataDir) ?? dataDir);
+  return recoverMember(dataDir, {
+    ...survivorHost(mode),
+    finish: async (forced, log, opened) => {
       if (inspected && (inspected.lastIndex !== forced.lastIndex || inspected.lastTerm !== forced.lastTerm)) {
         throw new ConfigError(`the member in ${dataDir} has run since it was inspected; nothing was changed`);
       }
-      const own = state.members.get(forced.memberId);
-      await recordRecovery(copy.member, forced, own?.peerUrls ?? []);
-      if (opened.salvaged !== null || own === undefined || bump > 0) await replay(log, opened, bump);
-      else await state.close().then(() => promisify(log.close).call(log));
+      const isListed = opened.state.members.get(forced.memberId) !== undefined;
+      if (opened.salvaged !== null || !isListed || bump > 0) await replay(log, opened, bump);
       return forced;
-    });
-  const owner = ownerOfArchive(dataDir);
-  return owner === null ? replaceMember(dataDir, change) : restoreArchive(dataDir, owner, change);
+    },
+  }).catch(throwAsConfigError);
 }
 
-/** `work` must close log and state. If it rejects, they are closed here. */
-async function withSurvivor<T>(
-  directory: DataDirectory,
-  mode: RecoveryMode,
-  work: (log: WalLevel, opened: SurvivorState) => Promise<T>,
-): Promise<T> {
-  const applied = await readAppliedEntry(systemDisk, directory.state);
-  let log = await WalLevel.open({ directory: directory.wal }, { applied, recover: true, newClusterId: newClusterId() });
-  try {
-    const opened = await openSurvivorState(directory, log, mode);
-    try {
-      if (await isRemovedAtEnd(log, opened.state))
-        log = await withNewMemberId(log, directory.wal, opened.state.durable);
-      return await work(log, opened);
-    } catch (error) {
-      await opened.state.close();
-      throw error;
-    }
-  } catch (error) {
-    await new Promise<void>((resolve) => log.close(() => resolve()));
-    throw error;
-  }
+function survivorHost(mode: RecoveryMode) {
+  return {
+    readApplied: (copy: DataDirectory) => readAppliedEntry(systemDisk, copy.state),
+    openState: (copy: DataDirectory, log: WalLevel, disk: Disk) => openSurvivorState(copy, log, disk, mode),
+    refuse: (message: string) => new ConfigError(message),
+  };
 }
 
 /** For an election with one voter, and for applying all entries. */

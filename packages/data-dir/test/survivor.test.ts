@@ -4,7 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { readRecoveredClusters } from '@understudy/cluster/internal';
-import { ConfChangeTransition, ConfChangeType, EntryType, encodeConfChange } from '@understudy/raft-core';
+import {
+  ConfChangeTransition,
+  ConfChangeType,
+  EMPTY_CONF_STATE,
+  EntryType,
+  encodeConfChange,
+} from '@understudy/raft-core';
 import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { systemDisk } from '@understudy/store';
 import { WalLevel } from '@understudy/wal-level';
@@ -115,6 +121,20 @@ it('is left unchanged, with the id of its cluster, if the recovery fails', async
   const before = await content();
   await expect(recoverSurvivor(dataDir)).rejects.toThrow('the state ends at 0');
   expect(await content()).toEqual(before);
+});
+
+it('is refused while the install of a snapshot is pending, which would bring the other members back', async () => {
+  const withLog = async (change: (log: WalLevel) => Promise<void>): Promise<void> => {
+    const log = await WalLevel.open({ directory: join(dataDir, 'member', 'wal') }, {});
+    await change(log).finally(promisify(log.close).bind(log));
+  };
+  const intent = { index: 9, term: 1, confState: { ...EMPTY_CONF_STATE, voters: [1, 2, 3] }, hash: 'ab' };
+  await withLog((log) => promisify(log.beginInstall).call(log, intent));
+  const before = await content();
+  for (const use of [inspectSurvivor, recoverSurvivor]) await expect(use(dataDir)).rejects.toThrow('was installing');
+  expect(await content()).toEqual(before);
+  await withLog((log) => promisify(log.abandonInstall).call(log));
+  expect((await recoverSurvivor(dataDir)).removed).toHaveLength(2);
 });
 
 it.each(['intact', 'damaged'])('opens its %s state on a disk that cannot truncate hard-linked files', async (kind) => {

@@ -10,8 +10,7 @@ import {
   type DiskWithoutLog,
   decideByList,
   decideRole,
-  followMemory,
-  followReports,
+  followCluster,
   joinOrStandBy,
   remainStandby,
   reportsIn,
@@ -25,7 +24,6 @@ import { type Answers, type DecisionOptions, refuseFlag } from './decision.js';
 import { bootstrapOptions, joinAsAdded, startAsInitialMember } from './initial-cluster.js';
 import { bootstrapByDns, bootstrapByStatefulSet } from './new-cluster.js';
 import { followPods } from './recorded-cluster.js';
-import { ifListsAgree } from './same-list.js';
 import { methodOf } from './sources/flags.js';
 
 /** `answers` is null until the other machines have been probed. */
@@ -44,7 +42,7 @@ function decideByMethod(disk: DiskWithoutLog, answers: Answers | null, options: 
   const registration = standby?.registration ?? '';
   if (method.kind === 'list') {
     if (answers === null) return ASK;
-    return ifListsAgree(decideByList(registration, answers, bootstrapOptions(options)), answers.machines, options);
+    return decideByList(registration, answers, bootstrapOptions(options));
   }
 
   if (answers === null) return waitFor('the other machines have not been asked yet');
@@ -54,7 +52,7 @@ function decideByMethod(disk: DiskWithoutLog, answers: Answers | null, options: 
     );
   }
   const reports = options.embedded ? ofOneCluster(answers.reports, registration) : answers.reports;
-  const existing = followReports(registration, reports, bootstrapOptions(options)) ?? followMemory(answers.machines);
+  const existing = followCluster(registration, { ...answers, reports }, bootstrapOptions(options));
   return existing ?? bootstrapByDns(registration, answers.machines, options);
 }
 

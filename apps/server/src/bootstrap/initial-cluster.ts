@@ -113,6 +113,8 @@ export function bootstrapOptions(options: DecisionOptions): BootstrapOptions {
     initialUrls: initialUrls(options),
     // The voters may have moved to any machine of the list, so only a majority of it can speak for the rest.
     needsInitialOnly: 2 * initialCluster.length > new Set(join).size,
+    // SRV records are read once and may appear gradually, so they may never agree.
+    listDigests: options.srv || initialCluster.length === 0 ? 'unused' : 'optional',
     ...(initialCluster.length > 0 && { fixedCluster: { ...clusterFromFlags(options), start } }),
   };
 }

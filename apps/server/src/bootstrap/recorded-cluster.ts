@@ -5,8 +5,7 @@
 
 import {
   type Decision,
-  followMemory,
-  followReports,
+  followCluster,
   type MemberPlan,
   reportsToFollow,
   type Wait,
@@ -30,9 +29,12 @@ export function followPods(
   const ids = [...new Set(machines.flatMap((answer) => clusterIdIn(answer) ?? []))].sort();
   if (ids.length === 0) return null;
   if (record.kind === 'found' && record.copiedFrom === null) {
+    const recorded = {
+      reports: reportsToFollow(record, reports),
+      machines: machines.filter((answer) => clusterIdIn(answer) === record.clusterId),
+    };
     return (
-      followReports(registration, reportsToFollow(record, reports), bootstrapOptions(options)) ??
-      followMemory(machines.filter((answer) => clusterIdIn(answer) === record.clusterId)) ??
+      followCluster(registration, recorded, bootstrapOptions(options)) ??
       waitFor(
         `ConfigMap ${recordName(pod)} names cluster ${record.clusterId}, but the pods that answer belong to ${ids.join(' and ')}; their logs say what to do`,
       )
@@ -46,7 +48,7 @@ export function followPods(
     );
   }
   const chosen = reports.filter(({ clusterId }) => candidates.has(clusterId));
-  return followReports(registration, chosen, bootstrapOptions(options)) ?? followMemory(machines);
+  return followCluster(registration, { machines, reports: chosen }, bootstrapOptions(options));
 }
 
 /** Each of the `replicas` pods has answered that it is empty. `plan` stands only if the record allows it. */

@@ -26,6 +26,7 @@ export const ADVICE: Advice = {
       : 'If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "understudyctl status" says how to recover',
   recovery: '"understudyctl recover DATA-DIR --dry-run --bump-revision 1000000000"',
   secret: '--cluster-secret-file',
+  list: '--join and --bootstrap-expect',
   untrusted: (registration) =>
     `give all machines one secret, or run "understudyctl standby approve ${registration}" as root`,
   resume: '"understudyctl resume"',

@@ -14,7 +14,7 @@ import {
   type ProbeResult,
 } from './decision.js';
 import { followMemory, followReports } from './existing-cluster.js';
-import { bootstrapByList, waitForList } from './new-cluster.js';
+import { bootstrapByList, listDigest, waitForList, waitForSameList } from './new-cluster.js';
 import { refuseOtherSecret } from './other-secret.js';
 
 /**
@@ -30,8 +30,10 @@ export function decideRole(
   if (disk.hasLog) return { kind: 'reopen' };
   const { standby } = disk;
   if (standby?.cluster) return { kind: 'standby', cluster: standby.cluster };
-  const decision = byMethod(disk);
-  return (answers && refuseOtherSecret(decision, standby?.registration ?? '', answers, options)) ?? decision;
+  const proposed = byMethod(disk);
+  const decision = (answers && refuseOtherSecret(proposed, standby?.registration ?? '', answers, options)) ?? proposed;
+  const announcesList = decision.kind === 'wait' && options.listDigests !== 'unused';
+  return announcesList ? { view: listDigest(options.initialUrls), ...decision } : decision;
 }
 
 /** For one of the initial members of a list. `registration` is what it has told the others; empty if nothing yet. */
@@ -42,7 +44,11 @@ export function decideByList(
 ): Decision {
   const reported = followReports(registration, reports, options);
   if (reported !== null && !isUnprovenBootstrap(reported, reports, options)) return reported;
-  return followMemory(machines) ?? waitForList(machines, options) ?? reported ?? bootstrapByList(machines, options);
+  const remembered = followMemory(machines);
+  if (remembered !== null) return remembered;
+  const unanswered = waitForList(machines, options);
+  if (reported !== null) return unanswered ?? reported;
+  return waitForSameList(machines, options) ?? unanswered ?? bootstrapByList(machines, options);
 }
 
 /** A cluster with fixed ids is bootstrapped without waiting, and so perhaps for the second time. */

@@ -36,6 +36,11 @@ export interface BootstrapOptions {
   readonly initialUrls: readonly string[];
   /** A list is bootstrapped even if its machines beyond the initial members are unreachable. */
   readonly needsInitialOnly: boolean;
+  /**
+   * Whether the other initial members must announce the same `initialUrls`. With `optional`, a machine may announce none,
+   * as one of an earlier release does.
+   */
+  readonly listDigests: 'required' | 'optional' | 'unused';
   /** 16 random hexadecimal digits. If this machine bootstraps a cluster with random ids, they derive from it. */
   readonly nonce: string;
   readonly advice: Advice;

@@ -10,8 +10,17 @@ import type { Answer } from '../peers/discovery.js';
 import { formatId, parseId } from '../records/member-id.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { ClusterError } from '../runtime/errors.js';
-import type { BootstrapOptions, Decision, MemberPlan, StandbyPlan, StartRefusal } from './decision.js';
+import type { BootstrapOptions, Decision, MemberPlan, ProbeResult, StandbyPlan, StartRefusal } from './decision.js';
 import { initialMembersIn } from './initial-members.js';
+
+/** Null if no answer knows a cluster. */
+export function followCluster(
+  registration: string,
+  { reports, machines }: ProbeResult,
+  options: BootstrapOptions,
+): Decision | null {
+  return followReports(registration, reports, options) ?? followMemory(machines);
+}
 
 /** Null if no member answers. `registration` is what this machine has told the others; empty if nothing yet. */
 export function followReports(

@@ -10,13 +10,34 @@ import { type BootstrapOptions, type MemberPlan, type Wait, waitFor } from './de
 import { type InitialMachine, initialMembers } from './initial-members.js';
 
 /** Null if enough of the list has answered. */
-export function waitForList(machines: readonly Answer[], options: BootstrapOptions): Wait | null {
-  return waitForAll(machines.filter(({ kind, url }) => kind !== 'silent' || mustAnswer(url, options)));
+export function waitForList(
+  machines: readonly Answer[],
+  { needsInitialOnly, initialUrls }: BootstrapOptions,
+): Wait | null {
+  return waitForAll(
+    machines.filter(({ kind, url }) => kind !== 'silent' || !needsInitialOnly || initialUrls.includes(url)),
+  );
 }
 
-/** Whether a bootstrap needs the answer of this machine of the list. */
-export function mustAnswer(url: string, { needsInitialOnly, initialUrls }: BootstrapOptions): boolean {
-  return !needsInitialOnly || initialUrls.includes(url);
+/**
+ * Machines with different initial members could each count a shared one, and bootstrap two clusters. So a waiting machine
+ * announces a digest of its initial members. Null if those agree. The rest of the list counts unless it is a minority.
+ */
+export function waitForSameList(machines: readonly Answer[], options: BootstrapOptions): Wait | null {
+  const { initialUrls, listDigests, advice } = options;
+  if (listDigests === 'unused') return null;
+  const own = listDigest(initialUrls);
+  const restCounts = 2 * initialUrls.length <= machines.length + 1;
+  const differing = machines.filter((answer) => {
+    if (answer.kind !== 'none' || answer.view === own) return false;
+    const isInitial = initialUrls.includes(answer.url);
+    return answer.view === undefined ? isInitial && listDigests === 'required' : isInitial || restCounts;
+  });
+  if (differing.length === 0) return null;
+  const urls = differing.map(({ url }) => url).join(', ');
+  return waitFor(
+    `the initial members of this machine differ from those of ${urls}; give all machines the same ${advice.list}`,
+  );
 }
 
 /** Identifies a list of initial members, in any order. */

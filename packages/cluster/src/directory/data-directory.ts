@@ -2,6 +2,7 @@
  * The layout of a data directory: the files of the member, archived data of removed members, and the copy that replaces
  * a member atomically.
  */
+import assert from 'node:assert';
 import { chmod } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Disk, systemDisk } from '@understudy/store';
@@ -79,8 +80,12 @@ export function copyPath(path: string): string {
 /**
  * Commits the copy by a rename: from now on, it is the member. It must be complete and durable, and the member locked.
  */
-export function commitCopy(path: string): Promise<void> {
-  return systemDisk.rename(copyPath(path), join(path, NEXT));
+export async function commitCopy(path: string): Promise<void> {
+  assert(
+    (await namesIn(copyPath(path), systemDisk)).length > 0,
+    `an empty copy must not replace the member in ${path}`,
+  );
+  await systemDisk.rename(copyPath(path), join(path, NEXT));
 }
 
 /**
@@ -149,6 +154,7 @@ export async function setMemberAside(path: string, id: number, disk: Disk = syst
   const earlier = await listArchives(path, disk);
   const number = Number(earlier.at(-1)?.number ?? 0) + 1;
   const name = `removed-${String(number).padStart(6, '0')}-${formatId(id)}`;
+  assert(id > 0 && ARCHIVE_NAME.test(name), `the data of member ${id} would not be found under the name ${name}`);
   await disk.rename(join(path, MEMBER), join(path, name));
   return join(path, name);
 }
@@ -156,11 +162,6 @@ export async function setMemberAside(path: string, id: number, disk: Disk = syst
 /** The member ids of the archives, each with 16 hexadecimal digits. This machine had them earlier. */
 export async function formerMemberIds(path: string, disk: Disk = systemDisk): Promise<string[]> {
   return (await listArchives(path, disk)).map(({ id }) => id);
-}
-
-/** The paths of the archives, the newest first. */
-export async function archivePaths(path: string): Promise<string[]> {
-  return (await listArchives(path, systemDisk)).map(({ name }) => join(path, name)).reverse();
 }
 
 /** The data directory that contains this archive; null if the path is not that of an archive. */

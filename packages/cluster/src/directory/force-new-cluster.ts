@@ -4,6 +4,7 @@
  * acknowledged. The removals of the other members are appended as ordinary entries, which the next start applies.
  */
 
+import assert from 'node:assert';
 import { randomInt } from 'node:crypto';
 import { promisify } from 'node:util';
 import {
@@ -20,11 +21,11 @@ import {
   LEAVE_JOINT,
   memberIds,
   nextConfState,
+  type SnapshotMeta,
 } from '@understudy/raft-core';
 import type { WalLevel } from '@understudy/wal-level';
 import { encodeConfChangeContext } from '../records/conf-change-context.js';
 import { newMemberRecord } from '../records/member-record.js';
-import type { MemberState } from '../tables/member-state.js';
 import { batchesAfter } from './log-batches.js';
 
 /** `randomInt` takes ranges below 2^48. */
@@ -48,9 +49,9 @@ export function newClusterId(): number {
 }
 
 /** `log` must be open with a new cluster id and not in use. Resolves when all changes are durable. */
-export async function forceNewCluster(log: WalLevel, state: Pick<MemberState, 'durable'>): Promise<ForcedCluster> {
+export async function forceNewCluster(log: WalLevel, durable: SnapshotMeta): Promise<ForcedCluster> {
   const { memberId, clusterId, formerClusterId } = log.identity;
-  const { durable } = state;
+  assert(formerClusterId !== 0, `the log still belongs to cluster ${clusterId}, whose members could connect`);
   if (durable.index > log.lastIndex()) {
     // The log has lost entries that the state contains. They are committed, so the log continues after them.
     const { term, vote } = log.hardState;
@@ -78,13 +79,15 @@ export async function forceNewCluster(log: WalLevel, state: Pick<MemberState, 'd
     snapshot: null,
     mustSync: true,
   });
+  const { voters } = await confStateAtEnd(log, confState, lastIndex);
+  assert(voters.join() === `${memberId}`, `member ${memberId} must be the only voter; the voters are ${voters}`);
   const lastTerm = Number(log.term(lastIndex));
   const removed = memberIds(confState).filter((id) => id !== memberId);
   return { memberId, clusterId, formerClusterId, lastIndex, lastTerm, knownCommitted, removed };
 }
 
 /** Whether the owner of the log is no member once all entries are applied and a joint configuration is left. */
-export async function isRemovedAtEnd(log: WalLevel, { durable }: Pick<MemberState, 'durable'>): Promise<boolean> {
+export async function isRemovedAtEnd(log: WalLevel, durable: SnapshotMeta): Promise<boolean> {
   const { voters, learners, learnersNext } = await confStateAtEnd(log, durable.confState, durable.index);
   return voters.length > 0 && ![...voters, ...learners, ...learnersNext].includes(log.identity.memberId);
 }

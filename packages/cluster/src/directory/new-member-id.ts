@@ -1,4 +1,5 @@
 /** Gives the log of a removed member a new member id, since a cluster never accepts a removed one again. */
+import assert from 'node:assert';
 import { rename, rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { SnapshotMeta } from '@understudy/raft-core';
@@ -17,11 +18,12 @@ export async function withNewMemberId(old: WalLevel, directory: string, durable:
   const log = await WalLevel.open({ directory: next }, { identity, engine: old.engine });
   try {
     await copyEntries(old, log, durable);
+    const end = Math.max(old.lastIndex(), durable.index);
+    assert(log.lastIndex() === end, `the new log ends at ${log.lastIndex()}, and must end at ${end}`);
   } finally {
     await promisify(log.close).call(log);
   }
   await promisify(old.close).call(old);
-  // Precondition: this is a copy, and the new log has synced every entry after `durable`.
   await rm(directory, { recursive: true });
   await rename(next, directory);
   return WalLevel.open({ directory }, { newClusterId: clusterId });

@@ -6,14 +6,17 @@ import { constants } from 'node:fs';
 import { chown, copyFile, link, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Disk, syncFile, syncFolder, systemDisk } from '@understudy/store';
+import { DirectoryError } from '../runtime/errors.js';
 import {
   commitCopy,
   copyPath,
   type DataDirectory,
   dataDirectoryOf,
   finishReplacement,
+  hasMemberData,
   installCopy,
   lockMember,
+  makeDirectory,
   partsOf,
 } from './data-directory.js';
 
@@ -42,6 +45,27 @@ export async function replaceMember<T>(dataDir: string, change: (copy: DataDirec
   } finally {
     await rm(building, { recursive: true, force: true });
     await release();
+  }
+}
+
+/**
+ * Gives a directory a member, whole or not at all. `build` must make its files durable. Rejects with DirectoryError if the
+ * directory has a log or a state, which may be newer.
+ */
+export async function createMember<T>(dataDir: string, build: (copy: DataDirectory) => Promise<T>): Promise<T> {
+  const building = copyPath(dataDir);
+  await finishReplacement(dataDir);
+  await makeDirectory(building, dataDir);
+  try {
+    const outcome = await build(partsOf(building));
+    // This check comes last, since the build may take long.
+    if (await hasMemberData(dataDir))
+      throw new DirectoryError(`${dataDir} has the data of a member; restore into an empty directory`);
+    await commitCopy(dataDir);
+    await installCopy(dataDir);
+    return outcome;
+  } finally {
+    await rm(building, { recursive: true, force: true });
   }
 }
 

@@ -17,37 +17,24 @@ export {
   waitFor,
 } from '../bootstrap/decision.js';
 export {
-  followMemory,
-  followReports,
+  followCluster,
   joinOrStandBy,
   ownEntries,
   planJoin,
   refuseIfTwoClusters,
 } from '../bootstrap/existing-cluster.js';
-export {
-  listDigest,
-  machinesAt,
-  mustAnswer,
-  planBootstrap,
-  waitForAll,
-  waitForBootstrapBy,
-} from '../bootstrap/new-cluster.js';
+export { listDigest, machinesAt, planBootstrap, waitForAll, waitForBootstrapBy } from '../bootstrap/new-cluster.js';
 export { hasLog, probeMachines, readDiskState } from '../bootstrap/probe.js';
 export { type AskMembers, planRestart, type StoredIdentity } from '../bootstrap/restart.js';
 export { hasPeers, openOrRepairLog, refetchLog } from '../directory/damage.js';
 export {
-  archivePaths,
-  commitCopy,
-  copyPath,
   type DataDirectory,
   dataDirectoryOf,
   finishReplacement,
   formerMemberIds,
   hasMemberData,
-  installCopy,
   isUnused,
   listArchives,
-  lockMember,
   makeDirectory,
   namesIn,
   ownerOfArchive,
@@ -55,7 +42,7 @@ export {
   setMemberAside,
 } from '../directory/data-directory.js';
 export { readText, renameDurably, writeDurably } from '../directory/durable-file.js';
-export { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } from '../directory/force-new-cluster.js';
+export type { ForcedCluster } from '../directory/force-new-cluster.js';
 export {
   type KnownMembers,
   KnownMembersFile,
@@ -65,9 +52,9 @@ export {
 } from '../directory/known-members.js';
 export { matchLogAndState } from '../directory/log-and-state.js';
 export { batchesAfter } from '../directory/log-batches.js';
-export { withNewMemberId } from '../directory/new-member-id.js';
-export { readRecoveredClusters, recordRecovery } from '../directory/recovered-clusters.js';
-export { copyDisk, finishTree, replaceMember } from '../directory/replace-member.js';
+export { recoverMember, rehearseRecovery } from '../directory/recover-member.js';
+export { readRecoveredClusters } from '../directory/recovered-clusters.js';
+export { createMember, finishTree } from '../directory/replace-member.js';
 export {
   clearStandbyInfo,
   newStandbyInfo,
@@ -75,7 +62,7 @@ export {
   type StandbyInfo,
   writeStandbyInfo,
 } from '../directory/standby-info.js';
-export { lockStandby, STANDBY_LOCK } from '../directory/standby-lock.js';
+export { lockStandby } from '../directory/standby-lock.js';
 export { compare } from '../identity/compare.js';
 export { relationTo, reportsToFollow } from '../identity/followed-cluster.js';
 export { type Acknowledged, type Identity, identityIn } from '../identity/identity.js';

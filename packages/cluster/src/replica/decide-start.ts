@@ -8,10 +8,8 @@ import {
   type DiskState,
   type ProbeResult,
   type StartRefusal,
-  waitFor,
 } from '../bootstrap/decision.js';
 import { joinOrStandBy } from '../bootstrap/existing-cluster.js';
-import { listDigest } from '../bootstrap/new-cluster.js';
 import { probeMachines } from '../bootstrap/probe.js';
 import { formatId, randomId } from '../records/member-id.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
@@ -28,6 +26,7 @@ export function newDecider(
     peerUrls: [url],
     initialUrls: peers.slice(0, typeof activeSize === 'number' ? activeSize : DEFAULT_VOTERS),
     needsInitialOnly: false,
+    listDigests: 'required',
     nonce: formatId(randomId()),
     advice: DEFAULT_ADVICE,
   };
@@ -42,22 +41,9 @@ export function newDecider(
       const refusal = refuseWrongSecret(answers);
       if (refusal !== null) return refusal;
       if (isUnused && options.initialUrls.includes(url))
-        return ifListsAgree(decideByList(standby?.registration ?? '', answers, options), answers, options);
+        return decideByList(standby?.registration ?? '', answers, options);
       return standby === null ? joinOrStandBy(answers.reports, options) : remainStandby(answers);
     });
-  };
-}
-
-/** Machines with different lists would each count a shared one, and bootstrap two clusters. So they compare digests. */
-function ifListsAgree(decision: Decision, { machines }: ProbeResult, { initialUrls }: BootstrapOptions): Decision {
-  if (decision.kind !== 'wait' && !(decision.kind === 'bootstrap' && decision.isFounding)) return decision;
-  const view = listDigest(initialUrls);
-  const differing = machines.filter((one) => one.kind === 'none' && initialUrls.includes(one.url) && one.view !== view);
-  if (differing.length === 0) return decision.kind === 'wait' ? { ...decision, view } : decision;
-  const urls = differing.map(({ url }) => url).join(', ');
-  return {
-    ...waitFor(`a cluster is bootstrapped only when these have the same peers and activeSize as this machine: ${urls}`),
-    view,
   };
 }
 

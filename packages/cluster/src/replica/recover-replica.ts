@@ -1,20 +1,12 @@
 /** The way out after a majority of the voters is lost for good. */
 
 import { systemDisk } from '@understudy/store';
-import { WalLevel } from '@understudy/wal-level';
 import { hasLog } from '../bootstrap/probe.js';
 import { toClusterError } from '../channel/to-cluster-error.js';
 import { type DataDirectory, finishReplacement } from '../directory/data-directory.js';
-import { forceNewCluster, isRemovedAtEnd, newClusterId } from '../directory/force-new-cluster.js';
-import { matchLogAndState } from '../directory/log-and-state.js';
-import { withNewMemberId } from '../directory/new-member-id.js';
-import { recordRecovery } from '../directory/recovered-clusters.js';
-import { replaceMember } from '../directory/replace-member.js';
-import { closeLog } from '../member/member-log.js';
+import { recoverMember } from '../directory/recover-member.js';
 import { DirectoryError } from '../runtime/errors.js';
 import { ClusterStateMachine } from '../state/cluster-state-machine.js';
-import type { MemberState } from '../tables/member-state.js';
-import { stateBehindError } from './open-storage.js';
 import { type ReplicaOptions, resolveStorage } from './options.js';
 
 export interface Recovery {
@@ -31,36 +23,22 @@ export interface Recovery {
  */
 export async function recoverReplica(options: Pick<ReplicaOptions, 'directory' | 'state'>): Promise<Recovery> {
   const { dataDir, state: factory } = resolveStorage(options);
+  const openState = async (copy: DataDirectory) => ({ state: await ClusterStateMachine.open(factory, copy.state) });
   try {
     await finishReplacement(dataDir);
     if (!(await hasLog(dataDir, systemDisk)))
       throw new DirectoryError(`${dataDir} has no log: recover a voter or a learner`);
-    return await replaceMember(dataDir, async (copy) => {
-      const state = await ClusterStateMachine.open(factory, copy.state);
-      await state.close();
-      return makeOnlyVoter(dataDir, copy, state);
+    return await recoverMember(dataDir, {
+      readApplied: async (copy) => {
+        const { state } = await openState(copy);
+        await state.close();
+        return state.durable;
+      },
+      openState,
+      finish: async ({ lastIndex, knownCommitted }) => ({ lastIndex, knownCommitted }),
+      refuse: (message) => new DirectoryError(message),
     });
   } catch (error) {
     throw toClusterError(error);
-  }
-}
-
-async function makeOnlyVoter(dataDir: string, copy: DataDirectory, state: MemberState): Promise<Recovery> {
-  const { durable, members } = state;
-  let log = await WalLevel.open(
-    { directory: copy.wal },
-    { applied: durable, recover: true, newClusterId: newClusterId() },
-  );
-  try {
-    if (log.pendingInstall !== null)
-      throw new DirectoryError(`${dataDir} was installing a snapshot: start and stop it once, and then recover it`);
-    const match = matchLogAndState(log, durable);
-    if (match.kind === 'state-behind') throw stateBehindError(dataDir, match.damage);
-    if (await isRemovedAtEnd(log, state)) log = await withNewMemberId(log, copy.wal, durable);
-    const forced = await forceNewCluster(log, state);
-    await recordRecovery(copy.member, forced, members.get(forced.memberId)?.peerUrls ?? []);
-    return { lastIndex: forced.lastIndex, knownCommitted: forced.knownCommitted };
-  } finally {
-    await closeLog(log);
   }
 }

@@ -27,6 +27,8 @@ export const DEFAULT_ADVICE = {
   recovery: 'recoverReplica()',
   /** The name of the setting that has the secret. */
   secret: 'secret',
+  /** The settings from which the initial members follow. */
+  list: 'peers and activeSize',
   untrusted: (_registration: string): string => 'give all machines one secret',
   resume: 'setPolicy({ paused: false })',
   setSize: 'setPolicy({ activeSize })',
