@@ -106,13 +106,11 @@ it('a second bootstrap with equal ids fails on the connection of a learner, and 
 it('an uncommitted bootstrap, another member and an image from the time of one voter are mismatches', async () => {
   const own = await ownCluster();
   const first = own.members[0] as ClusterReport['members'][number];
-  const shown = identityIn(own, { memberId: first.id });
+  const shown = identityIn(own, first);
   const target = new URL(voter.clientUrl);
   const grown = { ...own, members: [first, { ...first, id: 'second' }], appliedIndex: own.appliedIndex + 1 };
-  expect(findMismatch(own, target, { ...shown, initialDirectories: {}, directoryId: 'new' })).toMatch(
-    /another bootstrap/,
-  );
+  expect(findMismatch(own, target, { ...shown, founders: {}, directoryId: 'new' })).toMatch(/another bootstrap/);
   expect(findMismatch(own, target, { ...shown, id: 'second' })).toMatch(/not listed/);
   expect(findMismatch(grown, target, shown)).toMatch(/only voter/);
-  expect(findMismatch(grown, target, { ...shown, appliedIndex: grown.appliedIndex + 1 })).toBeNull();
+  expect(findMismatch(grown, target, identityIn({ ...own, appliedIndex: grown.appliedIndex + 1 }, first))).toBeNull();
 });

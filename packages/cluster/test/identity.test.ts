@@ -1,33 +1,42 @@
 /** The specification of the identity check: what another machine is, and what follows in each situation. */
 
 import { describe, expect, it } from 'vitest';
-import { ACTIONS, type IdentityAction, type Situation } from '../src/identity/actions.js';
-import { compare, type Relation } from '../src/identity/compare.js';
-import { type Identity, identityIn } from '../src/identity/identity.js';
-import type { MemberView } from '../src/records/member-view.js';
+import { planRestart } from '../src/bootstrap/restart.js';
+import { actionFor, type IdentityAction, type Situation, type Situations } from '../src/identity/actions.js';
+import {
+  compareMembers,
+  missingBoots,
+  missingEntries,
+  missingHistory,
+  type Relation,
+} from '../src/identity/compare.js';
+import { type OwnIdentity, positionIn } from '../src/identity/identity.js';
+import { formatId } from '../src/records/member-id.js';
+import type { ClusterReport, MemberView } from '../src/records/member-view.js';
+import { DEFAULT_ADVICE } from '../src/runtime/advice.js';
 
-/** The answer of the first voter. Each voter is `ID@HOST`, and its directory has the same id. */
-function answer(voters: string[], more: Identity = {}): Identity {
-  const members = voters.map((voter): MemberView => {
+/** Each voter is `ID@HOST`, and its directory has the same id. The first one leads. */
+function report(voters: string, more: Partial<ClusterReport> = {}): ClusterReport {
+  const members = voters.split(' ').map((voter): MemberView => {
     const [id = '', host] = voter.split('@');
     const urls = { peerUrls: [`http://${host}:2380`], clientUrls: [`http://${host}:2379`] };
     return { ...urls, id, name: id, isLearner: false, directoryId: id, registration: '' };
   });
-  const [{ id, peerUrls }] = members as [MemberView];
-  const report = { clusterId: 'ours', founders: { self: 'self' }, members, leaderId: id, appliedIndex: 20 };
-  return { ...identityIn(report, { memberId: id, peerUrl: peerUrls.join() }), ...more };
+  const leaderId = members[0]?.id ?? '';
+  return { clusterId: 'ours', founders: { self: 'self' }, members, leaderId, appliedIndex: 20, ...more };
 }
 
-const VOTER: Identity = {
+const VOTER: OwnIdentity = {
   clusterId: 'ours',
-  initialDirectories: { self: 'self' },
+  formerClusterId: null,
+  founders: { self: 'self' },
   id: 'self',
   directoryId: 'self',
-  process: 'this',
+  history: null,
 };
 
 /** Its directory was last used at `home`, and its log ends at index 10. */
-const ONLY_VOTER: Identity = {
+const ONLY_VOTER: OwnIdentity = {
   ...VOTER,
   history: {
     configIndex: 10,
@@ -37,121 +46,126 @@ const ONLY_VOTER: Identity = {
   },
 };
 
-const standbyOf = (...voters: string[]) => answer(voters, { id: undefined });
-const incarnation = (bootCount: number, lifeId: number): Identity => ({ incarnation: { bootCount, lifeId } });
 const BEHIND = { appliedIndex: 9 };
-const SITUATIONS: Situation[] = ['uninvited', 'invited', 'restarting', 'running', 'standby'];
+const LEVEL = { appliedIndex: 10 };
 
-/** `actions` are in the order of `SITUATIONS`. */
-function specify(
-  relation: Relation,
-  actions: IdentityAction[],
-  cases: [string, own: Identity, other: Identity][],
-): void {
-  describe(`${relation}:`, () => {
-    it.each(cases)('%s', (_, own, other) => expect(compare(own, other).relation).toBe(relation));
-    it(SITUATIONS.map((situation, at) => `${situation} → ${actions[at]}`).join(', '), () => {
-      expect(SITUATIONS.map((situation) => ACTIONS[relation][situation])).toEqual(actions);
-    });
+it.each<[Relation, string, OwnIdentity, ClusterReport, authorId?: string]>([
+  ['same', 'another voter', VOTER, report('b@b self@home')],
+  ['same', 'a learner of an only voter', ONLY_VOTER, report('self@home'), 'learner'],
+  ['same', 'a learner that has missed its demotion', ONLY_VOTER, report('learner@b self@home', LEVEL)],
+  ['same', 'a voter that has missed its removal', ONLY_VOTER, report('removed@b self@home', BEHIND)],
+  ['original', 'the same only voter, where this directory came from', ONLY_VOTER, report('self@home', LEVEL)],
+  ['original', 'a cluster that has grown since the image', ONLY_VOTER, report('b@b self@home')],
+  ['original', 'a cluster in which the learner votes by now', ONLY_VOTER, report('learner@b self@home')],
+  ['original', 'a cluster that has replaced this member since the image', ONLY_VOTER, report('b@b')],
+  ['fork', 'the same only voter at another address', ONLY_VOTER, report('self@test')],
+  ['fork', 'the old host, with a shorter log', ONLY_VOTER, report('self@home', BEHIND)],
+  ['fork', 'a copy that has grown into a cluster', ONLY_VOTER, report('b@b self@test')],
+  ['fork', 'a second process of one of several voters', VOTER, report('self@home b@b')],
+  ['cannot-tell', 'a leader among voters that were removed here', ONLY_VOTER, report('removed@b self@home')],
+  ['older', 'removed voters without a leader', ONLY_VOTER, report('removed@b self@home', { leaderId: '' })],
+  ['successor', 'a recovered cluster', VOTER, report('b@b', { clusterId: 'new', formerClusterId: 'ours' })],
+  ['successor', 'a later recovery', VOTER, report('b@b', { clusterId: 'new', recoveredClusterIds: ['ours'] })],
+  ['foreign', 'another cluster', VOTER, report('self@home', { clusterId: 'other' })],
+  ['foreign', 'a second bootstrap with the same ids', VOTER, report('b@b', { founders: { self: 'new' } })],
+  ['foreign', 'a second bootstrap that has committed nothing', { ...VOTER, founders: { b: 'old' } }, report('b@b')],
+  ['foreign', 'the same member id with another directory', { ...VOTER, directoryId: 'new' }, report('self@home')],
+  ['foreign', 'equal ids without a common directory', ONLY_VOTER, report('b@b', { founders: {} })],
+])('%s: %s', (relation, _, own, other, authorId = other.members[0]?.id) => {
+  expect(compareMembers(own, other, authorId).relation).toBe(relation);
+});
+
+describe('whether a directory is an older copy', () => {
+  it.each([
+    ['a member that has restarted', false, 6, 2],
+    ['the known incarnation', false, 5, 1],
+    ['an earlier release with the same boot count', false, 5, 0],
+    ['a second incarnation with the same boot count', true, 5, 2],
+    ['a directory that was opened less often than is known', true, 4, 1],
+  ])('%s: %s', (_, isOlder, bootCount, lifeId) => {
+    expect(missingBoots({ bootCount: 5, lifeId: 1 }, { bootCount, lifeId }) !== null).toBe(isOlder);
   });
-}
 
-specify(
-  'same',
-  ['refuse', 'connect', 'connect', 'connect', 'connect'],
-  [
-    ['another voter', VOTER, answer(['b@b', 'self@home'])],
-    ['a learner of an only voter', ONLY_VOTER, answer(['self@home'], { id: 'learner' })],
-    ['a learner that has missed its demotion', ONLY_VOTER, answer(['learner@b', 'self@home'], BEHIND)],
-    ['an only voter that replays its log', standbyOf('self@home'), answer(['self@home'], BEHIND)],
-    ['an only voter that has moved', standbyOf('self@home'), answer(['self@new'])],
-    ['a cluster that has shrunk to one voter', standbyOf('self@home', 'b@b'), answer(['self@home'])],
-    ['a member that has restarted', incarnation(4, 1), incarnation(5, 2)],
-  ],
-);
+  it.each([
+    ['a log with all acknowledged entries', false, 2, 9],
+    ['a log without an acknowledged entry that is not committed yet', true, 2, 8],
+    ['a log that a later leader has truncated', false, 3, 6],
+    ['a log of a later term without a committed entry', true, 3, 5],
+    ['a log of an earlier term', true, 1, 9],
+  ])('%s: %s', (_, isOlder, term, index) => {
+    expect(missingEntries({ term: 2, match: 9, commit: 6 }, { term, index }) !== null).toBe(isOlder);
+  });
 
-specify(
-  'original',
-  ['refuse', 'stand-by', 'refuse', 'report', 'report'],
-  [
-    ['the same only voter, where this directory came from', ONLY_VOTER, answer(['self@home'])],
-    ['a cluster that has grown since the image', ONLY_VOTER, answer(['b@b', 'self@home'])],
-    ['a cluster in which the learner votes by now', ONLY_VOTER, answer(['learner@b', 'self@home'])],
-    ['a cluster that has replaced this member since the image', ONLY_VOTER, answer(['b@b'])],
-  ],
-);
+  it.each([
+    ['an only voter that replays its log', false, 'self@home', report('self@home', BEHIND)],
+    ['an only voter that has moved', false, 'self@home', report('self@new')],
+    ['a cluster that has shrunk to one voter', false, 'self@home b@b', report('self@home')],
+    ['an image from before the cluster grew', true, 'self@home b@b', report('self@home', BEHIND)],
+    ['an only voter at a new address that lacks entries', true, 'self@home', report('self@new', BEHIND)],
+  ])('%s: %s', (_, isOlder, known, other) => {
+    expect(missingHistory(positionIn(report(known)), positionIn(other)) !== null).toBe(isOlder);
+  });
+});
 
-specify(
-  'fork',
-  ['refuse', 'refuse', 'refuse', 'report', 'report'],
-  [
-    ['the same only voter at another address', ONLY_VOTER, answer(['self@test'])],
-    ['the old host, with a shorter log', ONLY_VOTER, answer(['self@home'], BEHIND)],
-    ['a copy that has grown into a cluster', ONLY_VOTER, answer(['b@b', 'self@test'])],
-    ['a second process of one of several voters', VOTER, answer(['self@home', 'b@b'])],
-    ['a leader that shares no voter with this one', answer(['self@home']), answer(['b@b'])],
-    ['a second standby with one registration', { id: 'r', process: 'a' }, { id: 'r', process: 'b' }],
-  ],
-);
+describe('the table of actions', () => {
+  const MEMBER: Situation[] = ['uninvited', 'invited', 'restarting', 'running'];
+  const JOINABLE = 'named joinable';
+  const ARBITRATED = `${JOINABLE} arbitrated`;
+  const only = (facts: string) =>
+    Object.fromEntries(facts.split(' ').map((fact) => [fact, true])) as Situations[Situation];
 
-specify(
-  'cannot-tell',
-  ['refuse', 'refuse', 'ignore', 'report', 'report'],
-  [['a leader among voters that were removed here', ONLY_VOTER, answer(['removed@b', 'self@home'])]],
-);
+  it.each<[Relation, string, string]>([
+    ['same', '', 'refuse connect connect connect'],
+    ['same', 'logUnread', 'refuse connect connect connect'],
+    ['same', 'canWait', 'ignore connect connect connect'],
+    ['same', 'named', 'ignore connect connect connect'],
+    ['same', JOINABLE, 'ignore connect connect connect'],
+    ['same', `${JOINABLE} logUnread`, 'defer connect connect connect'],
+    ['fork', 'named logUnread', 'refuse refuse refuse report'],
+    ['fork', `${JOINABLE} canWait`, 'refuse refuse refuse report'],
+    ['fork', `${JOINABLE} logUnread`, 'defer defer defer report'],
+    ['fork', `${ARBITRATED} logUnread`, 'ignore ignore ignore ignore'],
+    ['original', 'named', 'refuse refuse refuse report'],
+    ['original', `${JOINABLE} oneVoter`, 'refuse stand-by refuse report'],
+    ['original', ARBITRATED, 'refuse stand-by refuse report'],
+    ['original', `${ARBITRATED} oneVoter`, 'ignore stand-by ignore ignore'],
+    ['original', `${ARBITRATED} autoRecover oneVoter`, 'ignore stand-by ignore ignore'],
+    ['original', `${ARBITRATED} autoRecover`, 'stand-by stand-by stand-by stand-by'],
+    ['cannot-tell', `${ARBITRATED} autoRecover`, 'refuse refuse ignore report'],
+    ['older', JOINABLE, 'ignore ignore ignore ignore'],
+    ['successor', JOINABLE, 'ignore ignore ignore report'],
+    ['successor', 'named onlyLeader', 'ignore ignore ignore report'],
+    ['successor', `${JOINABLE} onlyLeader`, 'ignore ignore ignore stand-by'],
+    ['foreign', JOINABLE, 'ignore ignore ignore report'],
+    ['foreign', 'named onlyLeader', 'ignore ignore ignore report'],
+    ['foreign', `${JOINABLE} onlyLeader`, 'ignore ignore ignore stand-by'],
+  ])(`${MEMBER.join(', ')}: %s (%s) → %s`, (relation, facts, actions) => {
+    expect(MEMBER.map((situation) => actionFor(relation, situation, only(facts))).join(' ')).toBe(actions);
+  });
 
-specify(
-  'older',
-  ['ignore', 'ignore', 'ignore', 'ignore', 'report'],
-  [
-    ['removed voters without a leader', ONLY_VOTER, answer(['removed@b', 'self@home'], { leaderId: '' })],
-    ['an image from before the cluster grew', standbyOf('self@home', 'b@b'), answer(['self@home'], BEHIND)],
-    ['an only voter at a new address that lacks entries', standbyOf('self@home'), answer(['self@new'], BEHIND)],
-    ['a directory that was opened less often than is known', incarnation(5, 1), incarnation(4, 2)],
-    ['a second incarnation with the same boot count', incarnation(5, 1), incarnation(5, 2)],
-    [
-      'a log without acknowledged entries',
-      { acknowledged: { term: 2, match: 9, commit: 9 } },
-      { opened: { term: 2, index: 8 } },
-    ],
-  ],
-);
+  it.each<[Situation, Relation, string, IdentityAction]>([
+    ['resuming', 'same', '', 'connect'],
+    ['resuming', 'successor', '', 'ignore'],
+    ['resuming', 'successor', 'replaced', 'refuse'],
+    ['resuming', 'foreign', 'replaced', 'ignore'],
+    ['standby', 'same', '', 'connect'],
+    ['standby', 'same', 'incomplete', 'ignore'],
+    ['standby', 'older', 'leaderless', 'report'],
+    ['standby', 'successor', '', 'ignore'],
+    ['standby', 'successor', 'leaderless', 'connect'],
+    ['standby', 'foreign', 'leaderless', 'report'],
+  ])('%s: %s (%s) → %s', (situation, relation, facts, action) => {
+    expect(actionFor(relation, situation, only(facts))).toBe(action);
+  });
+});
 
-specify(
-  'successor',
-  ['ignore', 'ignore', 'ignore', 'report', 'connect'],
-  [
-    [
-      'a cluster that was recovered from this one',
-      VOTER,
-      answer(['b@b'], { clusterId: 'new', formerClusterIds: ['ours'] }),
-    ],
-  ],
-);
-
-specify(
-  'replacement',
-  ['refuse', 'refuse', 'refuse', 'report', 'connect'],
-  [
-    [
-      'a cluster that was recovered on the machine of another member',
-      { ...VOTER, lastPeerUrls: answer(['b@b']).members?.[0]?.peerUrls ?? [] },
-      answer(['b@b'], { clusterId: 'new', formerClusterIds: ['ours'] }),
-    ],
-  ],
-);
-
-specify(
-  'foreign',
-  ['ignore', 'ignore', 'ignore', 'report', 'report'],
-  [
-    ['another cluster', VOTER, answer(['self@home'], { clusterId: 'other' })],
-    ['a second bootstrap with the same ids', VOTER, answer(['b@b'], { initialDirectories: { self: 'new' } })],
-    [
-      'a second bootstrap that has committed nothing yet',
-      VOTER,
-      answer(['self@home'], { initialDirectories: {}, directoryId: 'new' }),
-    ],
-    ['equal ids without a common directory', ONLY_VOTER, answer(['b@b'], { initialDirectories: {} })],
-  ],
-);
+it("a restart is refused if a successor has a peer's address, and no member of its own cluster answers", async () => {
+  const options = { dataDir: 'data', advice: DEFAULT_ADVICE, restartUrls: [] };
+  const stored = { memberId: 1, clusterId: 7, formerClusterId: 0 };
+  const restart = (...reports: ClusterReport[]) =>
+    planRestart(async () => reports, options, stored, [{ id: 2, peerUrls: ['http://b:2380'] }]);
+  const successor = (voters: string) => report(voters, { clusterId: formatId(8), formerClusterId: formatId(7) });
+  await expect(restart(successor('b@b'))).rejects.toThrow('was recovered from');
+  expect((await restart(successor('b@test'))).kind).toBe('restart');
+  expect((await restart(successor('b@b'), report('c@c', { clusterId: formatId(7) }))).kind).toBe('restart');
+});

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { systemDisk } from '@understudy/store';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { OwnCluster } from '../src/identity/followed-cluster.js';
+import type { OwnCluster } from '../src/identity/identity.js';
 import { SetAsideData } from '../src/identity/set-aside-data.js';
 
 const bootstrap = (digit: string) => ({ clusterId: 'ours', founders: { ['1'.repeat(16)]: digit.repeat(32) } });

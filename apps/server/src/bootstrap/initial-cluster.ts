@@ -6,6 +6,7 @@ import {
   initialDirectoriesIn,
   type MemberPlan,
   ownEntries,
+  parseId,
   planJoin,
   refuseIfTwoClusters,
 } from '@understudy/cluster/internal';
@@ -31,7 +32,7 @@ export function joinAsAdded(answers: Answers, config: Config): Decision {
 }
 
 function joinAs(own: MemberView, report: ClusterReport, config: Config): Decision {
-  const plan = planJoin(Number.parseInt(own.id, 16), report);
+  const plan = planJoin(parseId(own.id), report);
   return ifWiped(plan.clusterId, [own], [report], config) ?? plan;
 }
 
@@ -100,7 +101,7 @@ function ifWiped(
   if (started === undefined) return null;
   const cluster = reports.find(({ leaderId }) => leaderId !== '');
   if (cluster !== undefined && onRemoval === 'standby') return { kind: 'standby', cluster };
-  return { kind: 'refuse', error: new WipedError(dataDir, { clusterId, memberId: Number.parseInt(started.id, 16) }) };
+  return { kind: 'refuse', error: new WipedError(dataDir, { clusterId, memberId: parseId(started.id) }) };
 }
 
 export function bootstrapOptions(options: DecisionOptions): BootstrapOptions {

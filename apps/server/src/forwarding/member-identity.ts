@@ -3,13 +3,7 @@
  * only TLS protects against a machine that lies. Pure.
  */
 
-import {
-  asInitialDirectories,
-  compare,
-  type Identity,
-  type InitialDirectories,
-  identityIn,
-} from '@understudy/cluster/internal';
+import { asInitialDirectories, type Identity, whyUnexpected } from '@understudy/cluster/internal';
 import { type ClusterReport, formatId, type MemberView } from '@understudy/state-machine';
 import type { OpenMember } from '../member/open/open-member.js';
 
@@ -19,7 +13,7 @@ interface IdentityHeader {
   readonly memberId: string;
   /** It reveals a second bootstrap even before that one has committed any of `founders`. */
   readonly directoryId: string;
-  readonly founders: InitialDirectories;
+  readonly founders: Identity['founders'];
   /** The member's applied index if it is the only voter; else null. */
   readonly soleVoterIndex: number | null;
 }
@@ -40,8 +34,9 @@ export function decodeIdentity(text: string): Identity | null {
   try {
     const { clusterId, memberId: id, directoryId, founders, soleVoterIndex } = JSON.parse(text) as IdentityHeader;
     if (![clusterId, id, directoryId].every((field) => typeof field === 'string' && field !== '')) return null;
-    const position = typeof soleVoterIndex === 'number' ? { voterIds: [id], appliedIndex: soleVoterIndex } : {};
-    return { clusterId, id, directoryId, initialDirectories: asInitialDirectories(founders), ...position };
+    const position =
+      typeof soleVoterIndex === 'number' ? { voterIds: [id], appliedIndex: soleVoterIndex, members: null } : null;
+    return { clusterId, id, directoryId, founders: asInitialDirectories(founders), position };
   } catch {
     return null;
   }
@@ -55,8 +50,8 @@ export function membersAt({ members }: ClusterReport, { origin }: URL): MemberVi
 
 /** Why the machine at `target` must get no calls; null if it is the member that `own` lists there. */
 export function findMismatch(own: ClusterReport, target: URL, shown: Identity): string | null {
-  const { relation, reason } = compare({ ...identityIn(own), initialDirectories: own.founders }, shown);
-  if (relation !== 'same') return reason;
+  const reason = whyUnexpected(own, shown);
+  if (reason !== null) return reason;
   const isListed = membersAt(own, target).some(({ id }) => id === shown.id);
   return isListed ? null : `member ${shown.id} is not listed at that address`;
 }

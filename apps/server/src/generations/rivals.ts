@@ -3,7 +3,6 @@
  * has kept it, goes on serving. The other stops. It gives up its data only if it is known to be a mistake or to have been
  * replaced, or on request. Both sides compute the same order. Pure.
  */
-import { compare, type Identity } from '@understudy/cluster/internal';
 import { type Decision, type Situation, type Withhold, yieldTo } from './decision.js';
 import {
   claimOn,
@@ -53,8 +52,13 @@ export function checkClones({ own, all, isAutomatic, needsRequest }: Situation):
   return isDispensable || own.mayYield ? yieldTo(winner) : awaitRequest(winner);
 }
 
+/** Two processes run as the same member, or two leaders of one cluster have no voter in common. */
 export function isClone(own: GenerationReport, other: GenerationReport): boolean {
-  return hasLeader(own) && hasLeader(other) && compare(identityOf(own), identityOf(other)).relation === 'fork';
+  const [ours, theirs] = [own.member, other.member];
+  if (!ours?.leaderId || !theirs?.leaderId || own.clusterId !== other.clusterId) return false;
+  if (ours.id === theirs.id && own.processId !== other.processId) return true;
+  const shareVoter = ours.voterSets.flat().some((id) => theirs.voterSets.flat().includes(id));
+  return ours.id === ours.leaderId && theirs.id === theirs.leaderId && !shareVoter;
 }
 
 function mayGiveUp({ own, all, isAutomatic }: Situation, winner: GenerationReport): boolean {
@@ -134,11 +138,6 @@ function precedes(one: Rank, other: Rank): boolean {
 
 function seniority(sinceMs: number | null): number {
   return -(sinceMs ?? Number.POSITIVE_INFINITY);
-}
-
-function identityOf({ clusterId, processId, member }: GenerationReport): Identity {
-  const { id, leaderId = '', voterSets = [] } = member ?? {};
-  return { clusterId: clusterId ?? '', process: processId, id, leaderId, voterIds: voterSets.flat() };
 }
 
 function hasKeptQuorum(machine: GenerationReport, all: Machines): boolean {

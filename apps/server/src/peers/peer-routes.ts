@@ -5,7 +5,7 @@
  */
 
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { CALLER_HEADER, MEMBERS_PATH, type PeerEndpoint, peerUrlIn } from '@understudy/cluster/internal';
+import { CALLER_HEADER, MEMBERS_PATH, type PeerEndpoint, parseId, peerUrlIn } from '@understudy/cluster/internal';
 import { type InspectRequest, InspectResponse, toJson } from '@understudy/protocol';
 import {
   answerJson,
@@ -69,7 +69,7 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
   }
   const query = new URLSearchParams(request.url?.split('?', 2)[1]);
-  const ids = (name: string): number[] => query.getAll(name).map((id) => Number.parseInt(id, 16) || 0);
+  const ids = (name: string): number[] => query.getAll(name).map((id) => parseId(id) || 0);
   const inspected = request.method === 'GET' && path === INSPECT_PATH ? deps.inspect({ dial: ids('dial') }) : undefined;
   if (inspected !== undefined) {
     inspected

@@ -4,9 +4,9 @@
  * operator has recovered in this one's place: the old members must not form a quorum beside it.
  */
 
-import { ACTIONS } from '../identity/actions.js';
-import { compare } from '../identity/compare.js';
-import { identityIn } from '../identity/identity.js';
+import { actionFor } from '../identity/actions.js';
+import { relationTo } from '../identity/compare.js';
+import { shareAddress } from '../identity/identity.js';
 import { replacedRefusal } from '../peers/identity-messages.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
@@ -40,10 +40,13 @@ export async function planRestart(
   if (options.restartUrls === null) return restart(stored, []);
   const lastKnown = known.filter(({ id }) => id !== stored.memberId).flatMap(({ peerUrls }) => peerUrls);
   const reports = await ask([...new Set([...options.restartUrls, ...lastKnown])]);
-  const own = { clusterId: formatId(stored.clusterId), lastPeerUrls: lastKnown };
-  const actions = reports.map((report) => ACTIONS[compare(own, identityIn(report)).relation].restarting);
-  const replacement = reports[actions.indexOf('refuse')];
-  if (replacement !== undefined && !actions.includes('connect')) throw replacedRefusal(options, own, replacement);
+  const own = { clusterId: formatId(stored.clusterId) };
+  const isAlone = reports.every((report) => relationTo(own, report) !== 'same');
+  for (const report of reports) {
+    const replaced = isAlone && report.members.some(({ peerUrls }) => shareAddress(peerUrls, lastKnown));
+    const action = actionFor(relationTo(own, report), 'resuming', { replaced });
+    if (action === 'refuse') throw replacedRefusal(options, own, report);
+  }
   return restart(stored, reports);
 }
 

@@ -1,10 +1,24 @@
 /**
- * Is that machine who it claims to be? It is compared in three steps: its cluster, its history, and its data directory.
- * A fact that either side lacks is not compared. `actions.ts` says what follows from each result. Pure.
+ * The three questions about another machine: which cluster is it in, is it a fork, and is it an older copy? A function
+ * named `why…` or `missing…` returns the evidence as a clause about that machine, or null if there is none.
+ * `actions.ts` says what follows from each relation. Pure.
  */
 import { sameUrls } from '../net/urls.js';
-import { type History, type Identity, shareAddress } from './identity.js';
-import { areDifferentBootstraps, hasOtherDirectory } from './initial-directories.js';
+import type { Incarnation } from '../records/member-record.js';
+import type { ClusterReport } from '../records/member-view.js';
+import {
+  type Acknowledged,
+  clusterIn,
+  type History,
+  type Identity,
+  type OwnCluster,
+  type OwnIdentity,
+  type Position,
+  positionIn,
+  shareAddress,
+  voterIdsIn,
+} from './identity.js';
+import { areDifferentBootstraps, hasOtherDirectory, initialDirectoriesIn } from './initial-directories.js';
 
 /** What the other machine is. */
 export type Relation =
@@ -18,8 +32,6 @@ export type Relation =
   | 'original'
   /** An operator has recovered its cluster from this one. */
   | 'successor'
-  /** A successor in the place of another member, so it is no copy for a test. */
-  | 'replacement'
   /** Part of another cluster. */
   | 'foreign'
   /** The evidence fits both a fork and an older copy. */
@@ -31,79 +43,75 @@ export interface Comparison {
   readonly reason: string;
 }
 
-const SAME: Comparison = { relation: 'same', reason: '' };
-const OTHER_BOOTSTRAP: Comparison = {
-  relation: 'foreign',
-  reason: 'it belongs to another bootstrap with the same cluster id',
-};
+const OTHER_BOOTSTRAP = 'it belongs to another bootstrap with the same cluster id';
 
-export function compare(own: Identity, other: Identity): Comparison {
-  return compareClusters(own, other) ?? findFork(own, other) ?? findOlderCopy(own, other) ?? SAME;
+export function whyOtherCluster(own: OwnCluster, other: OwnCluster): string | null {
+  if (own.clusterId !== other.clusterId) return `it belongs to cluster ${other.clusterId}`;
+  return areDifferentBootstraps(own.founders ?? {}, other.founders ?? {}) ? OTHER_BOOTSTRAP : null;
 }
 
-function compareClusters(own: Identity, other: Identity): Comparison | null {
-  const { clusterId, initialDirectories = {} } = own;
-  if (clusterId !== undefined && other.clusterId !== undefined && clusterId !== other.clusterId) {
-    const reason = `it belongs to cluster ${other.clusterId}`;
-    if (!other.formerClusterIds?.includes(clusterId)) return { relation: 'foreign', reason };
-    const isInPlace = other.members?.some(({ peerUrls }) => shareAddress(peerUrls, own.lastPeerUrls ?? []));
-    return { relation: isInPlace ? 'replacement' : 'successor', reason };
-  }
-  if (areDifferentBootstraps(initialDirectories, other.initialDirectories ?? {})) return OTHER_BOOTSTRAP;
-  // This reveals a second bootstrap even before that one has committed any directory.
-  const { id, directoryId } = other;
-  return id && directoryId !== undefined && hasOtherDirectory(initialDirectories, id, directoryId)
-    ? OTHER_BOOTSTRAP
-    : null;
+/** This reveals a second bootstrap even before that one has committed any directory. */
+function whyOtherDirectory({ founders = {} }: OwnCluster, other: Pick<Identity, 'id' | 'directoryId'>): string | null {
+  return hasOtherDirectory(founders, other.id, other.directoryId) ? OTHER_BOOTSTRAP : null;
 }
 
-function findFork(own: Identity, other: Identity): Comparison | null {
-  const reason = whyForked(own, other);
-  if (reason === null) return null;
-  if (!shareDirectory(own, other)) return OTHER_BOOTSTRAP;
+/** Compares only the clusters. */
+export function relationTo(own: OwnCluster, report: ClusterReport): 'same' | 'successor' | 'foreign' {
+  if (whyOtherCluster(own, clusterIn(report)) === null) return 'same';
+  const formerIds = [report.formerClusterId, report.recoveredClusterIds].flat();
+  return report.clusterId !== own.clusterId && formerIds.includes(own.clusterId) ? 'successor' : 'foreign';
+}
+
+/** Why a member does not continue the cluster that is known. */
+export function whyUnexpected(known: ClusterReport, shown: Identity): string | null {
+  const stranger = whyOtherCluster(known, shown) ?? whyOtherDirectory(known, shown);
+  return stranger ?? (shown.position && missingHistory(positionIn(known), shown.position));
+}
+
+/** Compares this member with another process. `authorId` is that one's member id, which earlier releases do not send. */
+export function compareMembers(own: OwnIdentity, report: ClusterReport, authorId: string | undefined): Comparison {
+  const otherCluster = whyOtherCluster(own, clusterIn(report));
+  if (otherCluster !== null) return { relation: relationTo(own, report), reason: otherCluster };
+  const author = report.members.find(({ id }) => id === authorId);
+  if (author?.directoryId && whyOtherDirectory(own, author)) return { relation: 'foreign', reason: OTHER_BOOTSTRAP };
+
+  const reason = whyForked(own, report, authorId);
+  if (reason === null) return { relation: 'same', reason: '' };
+  if (!shareDirectory(own, report)) return { relation: 'foreign', reason: OTHER_BOOTSTRAP };
   const { history } = own;
-  if (history === undefined) return { relation: 'fork', reason };
+  if (history === null) return { relation: 'fork', reason };
   // Either old disks of those voters were started, or this is a copy that was cut off and has removed them.
-  if (other.voterIds?.some(history.wasRemoved))
-    return { relation: other.leaderId ? 'cannot-tell' : 'older', reason: 'it has voters that were removed here' };
-  return { relation: continuesFrom(history.origin, own, other) ? 'original' : 'fork', reason };
+  if (voterIdsIn(report).some(history.wasRemoved))
+    return { relation: report.leaderId ? 'cannot-tell' : 'older', reason: 'it has voters that were removed here' };
+  return { relation: continuesFrom(history.origin, own, report) ? 'original' : 'fork', reason };
 }
 
-function whyForked(own: Identity, other: Identity): string | null {
+function whyForked(own: OwnIdentity, report: ClusterReport, authorId: string | undefined): string | null {
   const { history } = own;
-  const { voterIds = [], appliedIndex = 0 } = other;
-  if (own.id && own.id === other.id && own.process !== undefined && (other.process ?? own.process) !== own.process)
-    return 'it runs as the same member';
-  const leads = ({ id, leaderId }: Identity): boolean => Boolean(id) && id === leaderId;
-  if (leads(own) && leads(other) && !own.voterIds?.some((id) => voterIds.includes(id))) return 'it leads other voters';
-  if (history === undefined) return null;
+  if (authorId === own.id) return 'it runs as the same member';
+  if (history === null) return null;
   // A member that lags behind may still list voters that have been demoted or removed since.
   const wasVoter = (id: string): boolean =>
-    appliedIndex <= history.configIndex && (history.isMember(id) || history.wasRemoved(id));
-  return voterIds.every((id) => id === own.id || wasVoter(id)) ? null : 'it has voters that were never added here';
+    report.appliedIndex <= history.configIndex && (history.isMember(id) || history.wasRemoved(id));
+  const areKnown = voterIdsIn(report).every((id) => id === own.id || wasVoter(id));
+  return areKnown ? null : 'it has voters that were never added here';
 }
 
 /** Ids may follow from the configuration, so equal ids alone do not show a common past. */
-function shareDirectory(own: Identity, { members, initialDirectories = {} }: Identity): boolean {
-  if (members === undefined) return true;
-  const record = members.find(({ id }) => id === own.id);
+function shareDirectory(own: OwnIdentity, report: ClusterReport): boolean {
+  const record = report.members.find(({ id }) => id === own.id);
   if (record !== undefined) return record.directoryId === own.directoryId;
-  return Object.keys(initialDirectories).some((id) => own.initialDirectories?.[id] !== undefined);
+  return Object.keys(initialDirectoriesIn(report)).some((id) => own.founders[id] !== undefined);
 }
 
-function continuesFrom(origin: History['origin'], own: Identity, { members, appliedIndex = 0 }: Identity): boolean {
-  const record = members?.find(({ id }) => id === own.id);
+function continuesFrom(origin: History['origin'], own: OwnIdentity, { members, appliedIndex }: ClusterReport): boolean {
+  const record = members.find(({ id }) => id === own.id);
   return appliedIndex >= origin.lastIndex && (record === undefined || shareAddress(record.peerUrls, origin.peerUrls));
 }
 
-function findOlderCopy(known: Identity, other: Identity): Comparison | null {
-  const reason = missingBoots(known, other) ?? missingEntries(known, other) ?? missingHistory(known, other);
-  return reason === null ? null : { relation: 'older', reason };
-}
-
 /** The boot count is durable before the first handshake, so no two incarnations of one directory have the same. */
-function missingBoots({ incarnation: seen }: Identity, { incarnation: shown }: Identity): string | null {
-  if (seen === undefined || shown === undefined || shown.bootCount > seen.bootCount) return null;
+export function missingBoots(seen: Incarnation, shown: Incarnation): string | null {
+  if (shown.bootCount > seen.bootCount) return null;
   // Earlier releases have the id 0.
   const isSameIncarnation = shown.lifeId === seen.lifeId || shown.lifeId === 0 || seen.lifeId === 0;
   if (shown.bootCount === seen.bootCount && isSameIncarnation) return null;
@@ -112,11 +120,12 @@ function missingBoots({ incarnation: seen }: Identity, { incarnation: shown }: I
 
 /**
  * A member has the term and the entries on disk before it acknowledges them. Only a leader of a later term can have
- * truncated them since, and never the committed ones.
+ * truncated them since, and never the committed ones. `opened` is the end of its log at its start.
  */
-function missingEntries({ acknowledged }: Identity, { opened }: Identity): string | null {
-  if (acknowledged === undefined || opened === undefined) return null;
-  const { commit, match, term } = acknowledged;
+export function missingEntries(
+  { commit, match, term }: Acknowledged,
+  opened: { readonly term: number; readonly index: number },
+): string | null {
   if (opened.term < term) return `it acknowledged entries in term ${term}, but its log opened in term ${opened.term}`;
   const required = opened.term === term ? match : Math.min(match, commit);
   if (opened.index >= required) return null;
@@ -124,13 +133,12 @@ function missingEntries({ acknowledged }: Identity, { opened }: Identity): strin
 }
 
 /** A follower may lag behind, but an only voter, or a copy of all voters, would elect a leader with what it has. */
-function missingHistory(known: Identity, other: Identity): string | null {
-  const { voterIds = [], appliedIndex = Number.POSITIVE_INFINITY } = other;
-  if (voterIds.length === 0 || appliedIndex >= (known.appliedIndex ?? 0)) return null;
-  if (voterIds.length === 1 && known.voterIds?.length !== 1)
-    return 'its data is from a time when it was the only voter';
-  if (other.members === undefined) return null;
-  const urlsIn = ({ members }: Identity, voterId: string) =>
+export function missingHistory(known: Position, other: Position): string | null {
+  const { voterIds, appliedIndex } = other;
+  if (voterIds.length === 0 || appliedIndex >= known.appliedIndex) return null;
+  if (voterIds.length === 1 && known.voterIds.length !== 1) return 'its data is from a time when it was the only voter';
+  if (other.members === null) return null;
+  const urlsIn = ({ members }: Position, voterId: string) =>
     members?.find(({ id }) => id === voterId)?.clientUrls ?? [];
   // At its known address, a voter that is behind replays its log, or was restored there on purpose.
   const isInPlace = voterIds.some((id) => sameUrls(urlsIn(known, id), urlsIn(other, id)));

@@ -1,23 +1,25 @@
 /** Which of the reports that a standby receives it may follow. Pure. */
 import type { ClusterReport } from '../records/member-view.js';
-import { ACTIONS } from './actions.js';
-import { compare, type Relation } from './compare.js';
-import { clusterIn, identityIn, shareAddress } from './identity.js';
+import { actionFor } from './actions.js';
+import { missingHistory, relationTo } from './compare.js';
+import { clusterIn, type OwnCluster, positionIn, shareAddress } from './identity.js';
 import { initialDirectoriesIn, mergeInitialDirectories } from './initial-directories.js';
 
-export type OwnCluster = Pick<ClusterReport, 'clusterId' | 'founders'>;
-
-/** Compares only the clusters, so the result is `same`, `successor` or `foreign`. */
-export function relationTo({ clusterId, founders }: OwnCluster, report: ClusterReport): Relation {
-  return compare({ clusterId, initialDirectories: founders }, clusterIn(report)).relation;
-}
-
-/** The own cluster comes before its successor for as long as it has a leader. */
-export function reportsToFollow(own: OwnCluster, reports: readonly ClusterReport[]): ClusterReport[] {
-  const allowed = reports.filter((report) => ACTIONS[relationTo(own, report)].standby === 'connect');
-  const same = allowed.filter((report) => report.clusterId === own.clusterId && !isBehind(own, report));
-  const recovered = allowed.filter((report) => report.clusterId !== own.clusterId);
-  return recovered.length === 0 || same.some(({ leaderId }) => leaderId !== '') ? same : recovered;
+/** `relationOf` is for a standby that knows more of its cluster than `own`. Successors take precedence. */
+export function reportsToFollow(
+  own: OwnCluster,
+  reports: readonly ClusterReport[],
+  relationOf = (report: ClusterReport): 'same' | 'older' | 'successor' | 'foreign' => relationTo(own, report),
+): ClusterReport[] {
+  const found = reports.map((report) => ({
+    report,
+    relation: relationOf(report),
+    incomplete: isIncomplete(own, report),
+  }));
+  const leaderless = !found.some((one) => one.relation === 'same' && !one.incomplete && one.report.leaderId !== '');
+  const allowed = found.filter((one) => actionFor(one.relation, 'standby', { ...one, leaderless }) === 'connect');
+  const successors = allowed.filter(({ relation }) => relation === 'successor');
+  return (successors.length > 0 ? successors : allowed).map(({ report }) => report);
 }
 
 /**
@@ -32,8 +34,7 @@ export function sharesMember(known: ClusterReport, { members }: ClusterReport): 
   );
 }
 
-/** Whether the report lacks an initial member's directory, and so may come from another, very recent bootstrap. */
-function isBehind({ founders = {} }: OwnCluster, { members }: ClusterReport): boolean {
+function isIncomplete({ founders = {} }: OwnCluster, { members }: ClusterReport): boolean {
   return members.some(({ id, directoryId }) => directoryId === '' && id in founders);
 }
 
@@ -43,7 +44,7 @@ export function withInitialDirectories(known: ClusterReport | null, latest: Clus
   return { ...latest, founders: mergeInitialDirectories(kept, initialDirectoriesIn(latest)) };
 }
 
-/** Remembers the voters that `compare` has found to be older copies, since their index catches up in time. */
+/** Remembers the voters that were found to be older copies, since their index catches up in time. */
 export class OlderCopies {
   readonly #incarnations = new Set<number | undefined>();
   /** Until a copy has published its address, its report passes, and replaces the known one with a lower index. */
@@ -59,8 +60,9 @@ export class OlderCopies {
     if (known.clusterId !== this.#clusterId) this.#highestIndex = 0;
     this.#clusterId = known.clusterId;
     this.#highestIndex = Math.max(this.#highestIndex, known.appliedIndex);
-    const own = { ...identityIn(known), appliedIndex: this.#highestIndex };
-    const isOlder = compare(own, identityIn(report)).relation === 'older';
+    const seen = { ...positionIn(known), appliedIndex: this.#highestIndex };
+    const isOlder =
+      relationTo(clusterIn(known), report) === 'same' && missingHistory(seen, positionIn(report)) !== null;
     const voter = report.members.find(({ isLearner }) => !isLearner);
     // A lagging learner reports the incarnation of the real voter, but with the address that is known.
     const isKnown = known.members.some(({ clientUrls }) => clientUrls.join() === voter?.clientUrls.join());

@@ -1,37 +1,37 @@
-/**
- * What is known about a machine, from its data directory, a report, a handshake or a header. No source has every fact,
- * so each is optional. Ids are hexadecimal. Pure.
- */
+/** The facts that the questions of `compare.ts` need. Ids are hexadecimal. Pure. */
 
-import type { Incarnation } from '../records/member-record.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { type InitialDirectories, initialDirectoriesIn } from './initial-directories.js';
 
-export interface Identity {
-  readonly clusterId?: string | undefined;
-  /** The clusters from which this one was recovered. */
-  readonly formerClusterIds?: readonly string[];
-  readonly initialDirectories?: InitialDirectories | undefined;
+export type OwnCluster = Pick<ClusterReport, 'clusterId' | 'founders'>;
 
-  /** Its member id, or its registration as a standby. */
-  readonly id?: string | undefined;
-  readonly directoryId?: string | undefined;
-  /** Set only if it is running now: anything that tells its process from another, such as its peer URL. */
-  readonly process?: string | undefined;
-  readonly incarnation?: Incarnation | undefined;
-  /** The end of its log when it was opened. `index` is infinite if it knows which entries it has lost. */
-  readonly opened?: { readonly term: number; readonly index: number } | undefined;
-  readonly acknowledged?: Acknowledged | undefined;
+interface MemberIdentity {
+  readonly clusterId: string;
+  readonly founders: InitialDirectories;
+  readonly id: string;
+  readonly directoryId: string;
+}
 
-  readonly voterIds?: readonly string[] | undefined;
-  /** Empty if it has no leader. */
-  readonly leaderId?: string;
-  readonly members?: readonly MemberView[];
-  /** Where the other members of its cluster were when it stopped. Set only at a restart. */
-  readonly lastPeerUrls?: readonly string[];
-  readonly appliedIndex?: number | undefined;
-  /** Known only to an only voter itself. */
-  readonly history?: History | undefined;
+/** This member, as its own files show it. */
+export interface OwnIdentity extends MemberIdentity {
+  /** The cluster from which its own was recovered; null if there is none. */
+  readonly formerClusterId: string | null;
+  /** Null unless it is the only voter, and its log is open. */
+  readonly history: History | null;
+}
+
+/** What a member shows before calls are forwarded to it. */
+export interface Identity extends MemberIdentity {
+  /** Null if it shows none. */
+  readonly position: Position | null;
+}
+
+/** How far a member is in the log, and the configuration there. */
+export interface Position {
+  readonly appliedIndex: number;
+  readonly voterIds: readonly string[];
+  /** Null if only the ids of the voters are known. */
+  readonly members: readonly MemberView[] | null;
 }
 
 /** What a leader knows to be durable at a member, from earlier incarnations of that member. */
@@ -52,32 +52,21 @@ export interface History {
   readonly origin: { readonly peerUrls: readonly string[]; readonly lastIndex: number };
 }
 
-/** Only the cluster of a report, without its members or its position in the log. */
-export function clusterIn(report: ClusterReport): Identity {
-  const { clusterId, formerClusterId = [], recoveredClusterIds = [] } = report;
-  return {
-    clusterId,
-    formerClusterIds: [formerClusterId, recoveredClusterIds].flat(),
-    initialDirectories: initialDirectoriesIn(report),
-  };
+/** The identity of the member that has made the report. */
+export function identityIn(report: ClusterReport, { id, directoryId }: MemberView): Identity {
+  return { ...clusterIn(report), id, directoryId, position: positionIn(report) };
 }
 
-/** `author` is the member that has made the report, if it is known. */
-export function identityIn(
-  report: ClusterReport,
-  author?: { readonly memberId?: string | undefined; readonly peerUrl?: string },
-): Identity {
-  const { members, leaderId, appliedIndex } = report;
-  return {
-    ...clusterIn(report),
-    id: author?.memberId,
-    directoryId: members.find(({ id }) => id === author?.memberId)?.directoryId || undefined,
-    process: author?.peerUrl,
-    voterIds: members.flatMap(({ id, isLearner }) => (isLearner ? [] : id)),
-    leaderId,
-    members,
-    appliedIndex,
-  };
+export function clusterIn(report: ClusterReport): Required<OwnCluster> {
+  return { clusterId: report.clusterId, founders: initialDirectoriesIn(report) };
+}
+
+export function positionIn(report: ClusterReport): Position {
+  return { appliedIndex: report.appliedIndex, voterIds: voterIdsIn(report), members: report.members };
+}
+
+export function voterIdsIn({ members }: ClusterReport): string[] {
+  return members.flatMap(({ id, isLearner }) => (isLearner ? [] : id));
 }
 
 /** Whether two lists of URLs have a host and port in common. Enabling TLS does not move a machine. */

@@ -7,9 +7,8 @@ import { join } from 'node:path';
 import type { Disk } from '@understudy/store';
 import { dataDirectoryOf, ownerOfArchive, setMemberAside } from '../directory/data-directory.js';
 import { readText, writeDurably } from '../directory/durable-file.js';
-import { compare } from './compare.js';
-import type { OwnCluster } from './followed-cluster.js';
-import type { Identity } from './identity.js';
+import { whyOtherCluster } from './compare.js';
+import type { OwnCluster } from './identity.js';
 import { asInitialDirectories } from './initial-directories.js';
 
 const RECEIPT_FILE = 'removed-from';
@@ -27,7 +26,7 @@ export interface KeptData {
 interface Folder {
   readonly name: string;
   readonly bytes: number;
-  readonly receipt: Identity | null;
+  readonly receipt: OwnCluster | null;
 }
 
 export class SetAsideData {
@@ -86,13 +85,13 @@ export class SetAsideData {
   }
 }
 
-function isContainedIn({ clusterId, founders }: OwnCluster, { receipt }: Folder): boolean {
-  return receipt !== null && compare(receipt, { clusterId, initialDirectories: founders }).relation === 'same';
+function isContainedIn(cluster: OwnCluster, { receipt }: Folder): boolean {
+  return receipt !== null && whyOtherCluster(receipt, cluster) === null;
 }
 
-async function readReceipt(folder: string, disk: Disk): Promise<Identity | null> {
+async function readReceipt(folder: string, disk: Disk): Promise<OwnCluster | null> {
   const { clusterId, founders } = JSON.parse((await readText(join(folder, RECEIPT_FILE), disk)) ?? '{}');
-  return typeof clusterId === 'string' ? { clusterId, initialDirectories: asInitialDirectories(founders) } : null;
+  return typeof clusterId === 'string' ? { clusterId, founders: asInitialDirectories(founders) } : null;
 }
 
 /** What cannot be read counts as empty. */

@@ -63,8 +63,8 @@ export {
   writeStandbyInfo,
 } from '../directory/standby-info.js';
 export { lockStandby } from '../directory/standby-lock.js';
-export { compare } from '../identity/compare.js';
-export { relationTo, reportsToFollow } from '../identity/followed-cluster.js';
+export { relationTo, whyUnexpected } from '../identity/compare.js';
+export { reportsToFollow } from '../identity/followed-cluster.js';
 export { type Acknowledged, type Identity, identityIn } from '../identity/identity.js';
 export {
   asInitialDirectories,
@@ -157,7 +157,7 @@ export {
   type SetSilences,
   type Silence,
 } from '../records/ladder-requests.js';
-export { bootstrapClusterId, bootstrapMemberId, formatId, randomId } from '../records/member-id.js';
+export { bootstrapClusterId, bootstrapMemberId, formatId, parseId, randomId } from '../records/member-id.js';
 export {
   encodeMemberRecord,
   type Incarnation,

@@ -7,7 +7,7 @@ import type { MemberPlan } from '../bootstrap/decision.js';
 import { type AskMembers, planRestart, type StoredIdentity } from '../bootstrap/restart.js';
 import { dataDirectoryOf } from '../directory/data-directory.js';
 import { type KnownMembers, readKnownMembers, writeKnownMembers } from '../directory/known-members.js';
-import { relationTo } from '../identity/followed-cluster.js';
+import { relationTo } from '../identity/compare.js';
 import { findCluster } from '../peers/discovery.js';
 import { findRollbackInReports, markVoteLost } from '../peers/incarnation.js';
 import { formatId } from '../records/member-id.js';

@@ -1,6 +1,7 @@
 /** What an operator reads if a machine and the cluster that answers do not belong together, and the ways out. Pure. */
 
-import { type OwnCluster, relationTo } from '../identity/followed-cluster.js';
+import { type Relation, relationTo } from '../identity/compare.js';
+import type { OwnCluster } from '../identity/identity.js';
 import type { ClusterReport } from '../records/member-view.js';
 import type { Advice } from '../runtime/advice.js';
 import { DirectoryError } from '../runtime/errors.js';
@@ -38,6 +39,8 @@ interface Move {
 
 interface OtherMachine {
   readonly url: string;
+  readonly report: ClusterReport;
+  readonly relation: Relation;
   readonly reason: string;
 }
 
@@ -80,7 +83,8 @@ export function explainSecondLeader({ url, reason }: OtherMachine): string {
   return `the cluster also runs at ${url} (${reason}), and each side keeps its own writes`;
 }
 
-export function explainStandBy({ url }: OtherMachine): string {
+export function explainStandBy({ url, report, relation }: OtherMachine): string {
+  if (relation !== 'original') return `the other machines are cluster ${report.clusterId}`;
   return `this data directory is a copy from a time when its cluster had one voter, and the cluster runs at ${url}`;
 }
 

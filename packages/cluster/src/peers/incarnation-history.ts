@@ -6,7 +6,7 @@
 
 import type { RaftNode } from '@understudy/raft-node';
 import type { LifeClaim, PeerHello } from '@understudy/transport-ws';
-import { compare } from '../identity/compare.js';
+import { missingBoots, missingEntries } from '../identity/compare.js';
 import type { Acknowledged } from '../identity/identity.js';
 import { formatId } from '../records/member-id.js';
 import { type Incarnation, newerIncarnation } from '../records/member-record.js';
@@ -95,13 +95,12 @@ export function findRollback(
 ): string | null {
   // The member is known to be rolled back: it does not vote, and counts for nothing until it has refetched.
   if (claim.voteLost) return null;
-  const opened = { term: claim.openedTerm, index: claim.recovering ? Number.POSITIVE_INFINITY : claim.openedIndex };
-  const { relation, reason } = compare(
-    { incarnation: incarnation ?? undefined, acknowledged: acknowledged ?? undefined },
-    // Earlier releases do not describe their log.
-    { incarnation: claim, opened: claim.lifeId === 0 ? undefined : opened },
-  );
-  return relation === 'older' ? reason : null;
+  const boots = incarnation && missingBoots(incarnation, claim);
+  // Earlier releases have the id 0, and do not describe their log.
+  if (boots !== null || acknowledged === null || claim.lifeId === 0) return boots;
+  // A member that is recovering knows which entries it has lost.
+  const index = claim.recovering ? Number.POSITIVE_INFINITY : claim.openedIndex;
+  return missingEntries(acknowledged, { term: claim.openedTerm, index });
 }
 
 /** What the member acknowledged to `node` in the current term; null if nothing, or if `node` does not lead. */

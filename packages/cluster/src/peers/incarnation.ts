@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { LifeClaim } from '@understudy/transport-ws';
 import type { DirectoryIdentity, WalLevel } from '@understudy/wal-level';
-import { compare } from '../identity/compare.js';
+import { missingBoots } from '../identity/compare.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import type { Logger } from '../runtime/logger.js';
@@ -30,12 +30,11 @@ export function findRollbackInReports(
   reports: readonly ClusterReport[],
 ): string | null {
   // No report has the present incarnation yet, so it gets an id that is never drawn.
-  const own = { clusterId: formatId(clusterId), incarnation: { bootCount, lifeId: MAX_INCARNATION_ID } };
-  const comparisons = reports.map((report) => {
-    const record = report.members.find((one) => one.id === formatId(memberId) && one.directoryId === directoryId);
-    return compare({ clusterId: report.clusterId, incarnation: record?.life ?? undefined }, own);
-  });
-  return comparisons.find(({ relation }) => relation === 'older')?.reason ?? null;
+  const own = { bootCount, lifeId: MAX_INCARNATION_ID };
+  const records = reports
+    .flatMap((report) => (report.clusterId === formatId(clusterId) ? report.members : []))
+    .filter((record) => record.id === formatId(memberId) && record.directoryId === directoryId);
+  return records.map(({ life }) => life && missingBoots(life, own)).find(Boolean) ?? null;
 }
 
 /** The member stops voting, and counts for nothing until it has refetched. To be called before it sends any message. */

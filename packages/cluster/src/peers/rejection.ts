@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import type { Refusal } from '@understudy/transport-ws';
-import { compare } from '../identity/compare.js';
+import { missingBoots } from '../identity/compare.js';
 import type { Incarnation } from '../records/member-record.js';
 import { hasLeft, type KnownMembership } from '../tables/has-left.js';
 
@@ -34,8 +34,8 @@ export function rejectionByPeer({ by, reason }: Refusal): MemberRejection | null
 /** Derives the rejection from the member's own state; null if that gives no reason. */
 export function rejectionByState(id: number, own: Incarnation, state: KnownMembership): MemberRejection | null {
   if (hasLeft(id, state)) return 'leaving';
-  const published = state.members.get(id)?.life ?? undefined;
-  return compare({ incarnation: published }, { incarnation: own }).relation === 'older' ? 'rolled-back' : null;
+  const published = state.members.get(id)?.life;
+  return published && missingBoots(published, own) !== null ? 'rolled-back' : null;
 }
 
 /**

@@ -3,10 +3,10 @@
  * beside a clone does the holder of the registration still answer.
  */
 
-import { compare } from '../identity/compare.js';
+import { deferred } from '@understudy/waiting';
+import { sameUrls } from '../net/urls.js';
 import type { MemberRecord } from '../records/member-record.js';
 import type { StandbyReportRecord } from '../records/standby-record.js';
-import { deferred } from '../runtime/deferred.js';
 import type { StandbyAdmission } from './standby-admission.js';
 import type { StandbyStream } from './standby-stream.js';
 
@@ -70,6 +70,5 @@ export class StandbyClones {
 
 /** Whether two different machines claim one registration. */
 function areRivals(one: Claim, other: Claim): boolean {
-  const identityOf = ({ registration, peerUrls }: Claim) => ({ id: registration, process: peerUrls.toSorted().join() });
-  return compare(identityOf(one), identityOf(other)).relation === 'fork';
+  return one.registration === other.registration && !sameUrls(one.peerUrls, other.peerUrls);
 }

@@ -7,13 +7,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { newStandbyInfo, type StandbyInfo } from '../directory/standby-info.js';
-import {
-  OlderCopies,
-  relationTo,
-  reportsToFollow,
-  sharesMember,
-  withInitialDirectories,
-} from '../identity/followed-cluster.js';
+import { relationTo } from '../identity/compare.js';
+import { OlderCopies, reportsToFollow, sharesMember, withInitialDirectories } from '../identity/followed-cluster.js';
 import { initialDirectoriesIn } from '../identity/initial-directories.js';
 import type { KeptData } from '../identity/set-aside-data.js';
 import { sameUrls } from '../net/urls.js';
@@ -362,10 +357,10 @@ export class StandbyLoop {
     if (own === null) return reports;
     const isRelated = (report: ClusterReport): boolean =>
       report.clusterId === own.clusterId || this.#machine.hasDynamicAddresses === true || sharesMember(own, report);
-    return reportsToFollow(
-      own,
-      reports.filter((report) => isRelated(report) && !this.#olderCopies.includes(own, report)),
-    );
+    return reportsToFollow(own, reports, (report) => {
+      if (!isRelated(report)) return 'foreign';
+      return this.#olderCopies.includes(own, report) ? 'older' : relationTo(own, report);
+    });
   }
 
   /** A standby that met its cluster during the bootstrap lacks the directories that tell it from a later one. */

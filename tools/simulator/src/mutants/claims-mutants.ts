@@ -57,8 +57,8 @@ const CLAIMS: readonly Omit<Mutant, 'runs'>[] = [
     edits: [
       {
         file: 'packages/cluster/src/identity/compare.ts',
-        find: 'const reason = whyForked(own, other);',
-        replace: 'const reason = own.history === undefined ? whyForked(own, other) : null;',
+        find: 'const reason = whyForked(own, report, authorId);',
+        replace: 'const reason = own.history === null ? whyForked(own, report, authorId) : null;',
       },
     ],
   },

@@ -1,7 +1,7 @@
 /** Guards that do harm in an ordinary operation. */
 import type { Edit, Mutant } from './mutant.js';
 
-const START_CHECK = 'packages/cluster/src/member/identity/start-check.ts';
+const ACTIONS = 'packages/cluster/src/identity/actions.ts';
 const RUNNING_CHECK = 'packages/cluster/src/member/identity/running-check.ts';
 
 /** An edit that makes a machine unfit if it has less of something than every voter. */
@@ -15,27 +15,25 @@ function excludesLess(field: 'heapBytes' | 'quotaBytes'): Edit {
   };
 }
 
+/** An edit that puts rows at the top of the identity table. */
+function firstRows(...rows: string[]): Edit {
+  const find = 'const TABLE: readonly Row[] = [';
+  return { file: ACTIONS, find, replace: `${find}${rows.join()},` };
+}
+
 const OPERATIONS: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'copy-joins-original',
     mistake: 'a copy becomes a standby of its original, which its flags do not name',
     edits: [
-      { file: START_CHECK, find: "? 'invited' : 'uninvited'", replace: "? 'invited' : 'invited'" },
-      { file: START_CHECK, find: "isNamed && (action === 'stand-by'", replace: "(action === 'stand-by'" },
-      { file: START_CHECK, find: 'this.#options.mayJoin && ', replace: '' },
+      firstRows("['same', [], ['connect']]", "['fork', ['logUnread'], ['defer']]", "['original', [], ['stand-by']]"),
       { file: 'packages/cluster/src/modes/standby.ts', find: 'lastUrls.length === 0 ||', replace: 'true ||' },
     ],
   },
   {
     name: 'moved-voter-yields',
     mistake: 'an only voter that has moved sets its writes aside when its old host runs again',
-    edits: [
-      {
-        file: RUNNING_CHECK,
-        find: "({ action }) => action === 'stand-by'",
-        replace: "({ relation }) => relation === 'original'",
-      },
-    ],
+    edits: [firstRows("['original', [], [_, _, _, 'stand-by']]")],
   },
   {
     name: 'fork-not-reported',

@@ -39,8 +39,8 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
     edits: [
       {
         file: 'packages/cluster/src/identity/followed-cluster.ts',
-        find: '? same : recovered;',
-        replace: '? same : [];',
+        find: '? successors : allowed',
+        replace: '? [] : allowed',
       },
     ],
   },

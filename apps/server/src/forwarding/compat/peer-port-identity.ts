@@ -10,7 +10,7 @@ export async function askPeerPort(target: URL, own: ClusterReport | null, dial: 
     const memberId = answer.machine?.memberId ?? expected.id;
     const self = membersAt(answer.report, target).find(({ id }) => id === memberId);
     if (self === undefined) throw new Error(`the member at ${url} does not have ${target.origin}`);
-    return { ...identityIn(answer.report), id: memberId, directoryId: self.directoryId };
+    return identityIn(answer.report, self);
   };
   const listed = own === null ? [] : membersAt(own, target);
   return Promise.any(listed.flatMap((member) => member.peerUrls.map((url) => ask(member, url)))).catch(() => null);

@@ -1,6 +1,7 @@
 /** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
 
 import type { Registrar } from '@understudy/cluster/internal';
+import { parseId } from '@understudy/cluster/internal';
 import { type ClusterView, type Problem, problemOf, type StandbyView } from '@understudy/membership';
 import { LadderService, RpcError, StandbyService, StatusCode, type StatusResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
@@ -60,7 +61,7 @@ export function approvalProblems(registrar: Registrar): Problem[] {
 
 /** Tools take an endpoint for the member whose id is in its status. A standby has no id, so its registration is there. */
 export function asSeenAtStandby(status: StatusResponse, { forwardedBy = '' }: Call): StatusResponse {
-  const memberId = /^00[01][0-9a-f]{13}$/.test(forwardedBy) ? Number.parseInt(forwardedBy, 16) : 0;
+  const memberId = /^00[01][0-9a-f]{13}$/.test(forwardedBy) ? parseId(forwardedBy) : 0;
   return memberId === 0 || status.header === undefined ? status : { ...status, header: { ...status.header, memberId } };
 }
 

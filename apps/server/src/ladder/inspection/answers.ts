@@ -3,7 +3,7 @@
  * a caller cannot aim them at an address.
  */
 import { createHash } from 'node:crypto';
-import { DiskProbe, unconnectedVoters } from '@understudy/cluster/internal';
+import { DiskProbe, parseId, unconnectedVoters } from '@understudy/cluster/internal';
 import type { Memory } from '@understudy/mvcc';
 import type { InspectedProfile, InspectRequest, InspectResponse } from '@understudy/protocol';
 import type { ClientPort } from '@understudy/rpc-server';
@@ -80,7 +80,7 @@ export function standbyAnswer(
   return oneAtATime(async ({ dial }: InspectRequest) => {
     const { members = [], clusterId = '' } = cluster() ?? {};
     const targets = members
-      .map(({ id, peerUrls }): Target => ({ kind: 'member', id: Number.parseInt(id, 16), clusterId, peerUrls }))
+      .map(({ id, peerUrls }): Target => ({ kind: 'member', id: parseId(id), clusterId, peerUrls }))
       .filter(({ id }) => dial.includes(id));
     const [storage = { canWrite: false }, dials] = await Promise.all([
       withTimeout(checkDisk(), dialMs),

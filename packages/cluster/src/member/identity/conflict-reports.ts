@@ -1,9 +1,10 @@
 /** Tells the operator what the identity check of a running member has found: in the status, and once in the log. */
+
+import type { OwnIdentity } from '../../identity/identity.js';
 import { describeMove, describeSeparate, explainOther, explainSecondLeader } from '../../peers/identity-messages.js';
 import type { Logger } from '../../runtime/logger.js';
 import type { IdentityOptions } from '../local-machine.js';
 import type { OwnAddress } from './own-address.js';
-import type { OwnIdentity } from './own-identity.js';
 import type { Finding } from './sightings.js';
 
 /** After so many election timeouts without a leader, the others are not just restarting. */
@@ -54,14 +55,14 @@ export class ConflictReports {
     // With several voters, handshakes keep a copy out, unless it has a quorum of its own. A fork that was found earlier
     // remains one if voters are added.
     const areBothLed = this.#aloneSinceMs === null && fork?.report.leaderId !== '';
-    if (fork === undefined || (own.history === undefined && !areBothLed && status.secondLeader === null)) {
+    if (fork === undefined || (own.history === null && !areBothLed && status.secondLeader === null)) {
       status.secondLeader = null;
       return;
     }
     const detail = explainSecondLeader(fork);
     if (status.secondLeader === null) logger.error({ code: 'second-leader' }, detail);
     const hasGrown = fork.report.members.some(({ id, isLearner }) => id !== own.id && !isLearner);
-    status.secondLeader = { detail, isAhead: own.history !== undefined && fork.isNamed && hasGrown };
+    status.secondLeader = { detail, isAhead: own.history !== null && fork.isNamed && hasGrown };
   }
 
   separate({ clusterId }: OwnIdentity, others: readonly Finding[]): void {

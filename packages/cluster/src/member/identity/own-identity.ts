@@ -3,29 +3,23 @@
 import { promisify } from 'node:util';
 import { type ConfState, decodeConfChange, isConfChange, nextConfState } from '@understudy/raft-core';
 import type { DirectoryIdentity, WalLevel } from '@understudy/wal-level';
-import type { History, Identity } from '../../identity/identity.js';
+import type { History, OwnIdentity } from '../../identity/identity.js';
 import type { InitialDirectories } from '../../identity/initial-directories.js';
 import { formatId, parseId } from '../../records/member-id.js';
 import type { KnownMembership } from '../../tables/has-left.js';
 import type { MemberState } from '../../tables/member-state.js';
 
-export interface OwnIdentity extends Identity {
-  readonly clusterId: string;
-  readonly id: string;
-}
-
 export function ownIdentity(
   { clusterId, formerClusterId, memberId, directoryId }: DirectoryIdentity,
-  initialDirectories: InitialDirectories | undefined,
+  founders: InitialDirectories | undefined,
 ): OwnIdentity {
   return {
     clusterId: formatId(clusterId),
-    formerClusterIds: formerClusterId === 0 ? [] : [formatId(formerClusterId)],
-    initialDirectories,
+    formerClusterId: formerClusterId === 0 ? null : formatId(formerClusterId),
+    founders: founders ?? {},
     id: formatId(memberId),
     directoryId,
-    // A survey leaves out the answers of this process, so any value differs from theirs.
-    process: 'this',
+    history: null,
   };
 }
 

@@ -4,7 +4,8 @@
  */
 
 import { contactsIn } from '../../bootstrap/existing-cluster.js';
-import { shareAddress } from '../../identity/identity.js';
+import { actionFor } from '../../identity/actions.js';
+import { type OwnIdentity, shareAddress } from '../../identity/identity.js';
 import type { Check } from '../../identity/survey-loop.js';
 import { destinationsOf } from '../../net/addresses.js';
 import { hostOf } from '../../net/urls.js';
@@ -15,8 +16,8 @@ import type { ClusterReport } from '../../records/member-view.js';
 import type { Dials, IdentityOptions } from '../local-machine.js';
 import { AddressPublisher, type AddressPublisherDeps } from './address-publisher.js';
 import { ConflictReports, type ConflictReportsDeps } from './conflict-reports.js';
-import { historyOf, isOnlyVoter, type OwnIdentity, ownIdentity } from './own-identity.js';
-import { evaluate, type Finding, invites, surveyMachines } from './sightings.js';
+import { historyOf, isOnlyVoter, ownIdentity } from './own-identity.js';
+import { compareAll, type Finding, factsOf, invites, type Sighting, surveyMachines } from './sightings.js';
 import { standbyUrls } from './start-check.js';
 
 /** The time between two surveys, in election timeouts. A member without a leader asks after each. */
@@ -119,21 +120,26 @@ export class RunningCheck implements Check {
     const own = sightings.length > 0 && this.#leadsAlone ? await this.#withHistory(basis) : basis;
     if (own === null || this.#isStopped) return;
     address.answersAt(ownUrls);
-    const findings = sightings.map((sighting) => evaluate(own, sighting, 'running', this.#options));
-    await this.#act(own, findings);
+    await this.#act(own, this.#evaluate(own, sightings));
+  }
+
+  #evaluate(own: OwnIdentity, sightings: readonly Sighting[]): Finding[] {
+    const compared = compareAll(own, sightings);
+    const isLed = compared.some((one) => one.relation === 'same' && hasLeader(one));
+    return compared.map((one) => {
+      const onlyLeader = hasLeader(one) && !isLed && this.#neverHadLeader;
+      return { ...one, action: actionFor(one.relation, 'running', { ...factsOf(one, this.#options), onlyLeader }) };
+    });
   }
 
   async #act(own: OwnIdentity, findings: readonly Finding[]): Promise<void> {
     const { address, standBy } = this.#deps;
-    const original = findings.find(({ action }) => action === 'stand-by');
-    if (original !== undefined) return standBy(original.report, explainStandBy(original));
+    const winner = findings.find(({ action }) => action === 'stand-by');
+    if (winner !== undefined) return standBy(winner.report, explainStandBy(winner));
     const ours = findings.filter(({ action }) => action === 'connect');
     const reported = findings.filter(({ action }) => action === 'report');
     const strangers = reported.filter(({ relation }) => relation === 'foreign' || relation === 'successor');
     const fork = reported.find((finding) => !strangers.includes(finding));
-    const working = strangers.find((stranger) => stranger.isNamed && hasLeader(stranger));
-    if (working !== undefined && this.#options.mayJoin && this.#neverHadLeader && !ours.some(hasLeader))
-      return standBy(working.report, `the other machines are cluster ${working.report.clusterId}`);
     this.#reports.fork(own, fork);
     const separate = strangers.filter((stranger) => this.#wasMeantAsPeer(own, stranger));
     this.#reports.separate(own, separate);
@@ -149,7 +155,7 @@ export class RunningCheck implements Check {
    */
   #wasMeantAsPeer(own: OwnIdentity, { isNamed, relation, report, url }: Finding): boolean {
     const { id, state } = this.#deps.member;
-    const wasSplitByRecovery = relation === 'successor' || own.formerClusterIds?.includes(report.clusterId);
+    const wasSplitByRecovery = relation === 'successor' || own.formerClusterId === report.clusterId;
     if (!isNamed || wasSplitByRecovery || this.#options.arbiter) return false;
     const expectedUrls = state.members
       .list()
@@ -218,6 +224,6 @@ export class RunningCheck implements Check {
   }
 }
 
-function hasLeader({ report }: Finding): boolean {
+function hasLeader({ report }: Sighting): boolean {
   return report.leaderId !== '';
 }

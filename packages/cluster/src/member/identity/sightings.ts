@@ -1,13 +1,12 @@
-/** Asks the machines that a member knows of, compares it with each that answers, and looks up the action. */
+/** Asks the machines that a member knows of, and collects what the table of actions needs about each. */
 
-import { ACTIONS, type IdentityAction, type Situation } from '../../identity/actions.js';
-import { type Comparison, compare } from '../../identity/compare.js';
-import { type Identity, identityIn, shareAddress } from '../../identity/identity.js';
+import { withTimeout } from '@understudy/waiting';
+import type { IdentityAction, MemberFacts } from '../../identity/actions.js';
+import { type Comparison, compareMembers } from '../../identity/compare.js';
+import { type OwnIdentity, shareAddress, voterIdsIn } from '../../identity/identity.js';
 import { askMachine, hasCurrentAddresses, type MemberAnswer } from '../../peers/ask-machine.js';
 import { someDestinations } from '../../peers/discovery.js';
-import { withTimeout } from '../../runtime/waiting.js';
 import type { Dials, IdentityOptions } from '../local-machine.js';
-import type { OwnIdentity } from './own-identity.js';
 
 /** A survey waits no longer for name servers and unreachable machines. */
 const TIMEOUT_MS = 5000;
@@ -60,15 +59,19 @@ export async function surveyMachines(
   return { sightings: sightings.map((one) => ({ ...one, isNamed: isNamed(one) })), ownUrls: [...ownUrls] };
 }
 
-export function evaluate(own: Identity, sighting: Sighting, situation: Situation, options: IdentityOptions): Finding {
-  const other = identityIn(sighting.report, sighting.machine);
-  const finding = { ...sighting, ...compare(own, other) };
-  const action = ACTIONS[finding.relation][situation];
-  const isConflict = ['fork', 'original', 'replacement'].includes(finding.relation);
-  if (!options.arbiter || !sighting.isNamed || !isConflict || action === 'stand-by') return { ...finding, action };
-  // The host settles a conflict itself, except that of an image with the cluster that has grown from it.
-  if (finding.relation !== 'original' || other.voterIds?.length === 1) return { ...finding, action: 'ignore' };
-  return { ...finding, action: options.arbiter.autoRecover ? 'stand-by' : action };
+export function compareAll(own: OwnIdentity, sightings: readonly Sighting[]): (Sighting & Comparison)[] {
+  return sightings.map((one) => ({ ...one, ...compareMembers(own, one.report, one.machine?.memberId) }));
+}
+
+export function factsOf({ isNamed, report }: Sighting, { mayJoin, arbiter }: IdentityOptions): MemberFacts {
+  const joinable = isNamed && mayJoin;
+  return {
+    named: isNamed,
+    joinable,
+    arbitrated: joinable && arbiter !== undefined,
+    autoRecover: joinable && arbiter?.autoRecover === true,
+    oneVoter: voterIdsIn(report).length === 1,
+  };
 }
 
 /** Whether this member may join the cluster of that one at its new address. */

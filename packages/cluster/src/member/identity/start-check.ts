@@ -9,16 +9,16 @@ import { readLogIdentity, type WalLevel } from '@understudy/wal-level';
 import type { MemberPlan } from '../../bootstrap/decision.js';
 import { dataDirectoryOf } from '../../directory/data-directory.js';
 import { type KnownMembers, knownMembers, readKnownMembers } from '../../directory/known-members.js';
-import type { Situation } from '../../identity/actions.js';
+import { actionFor } from '../../identity/actions.js';
 import { readAddresses } from '../../identity/address-file.js';
-import { compare } from '../../identity/compare.js';
-import { clusterIn, shareAddress } from '../../identity/identity.js';
+import { relationTo } from '../../identity/compare.js';
+import { type OwnIdentity, shareAddress } from '../../identity/identity.js';
 import { copyRefusal, moveRefusal } from '../../peers/identity-messages.js';
 import type { MemberState } from '../../tables/member-state.js';
 import type { Dials, IdentityOptions, LocalMachine } from '../local-machine.js';
 import { OwnAddress } from './own-address.js';
-import { historyOf, type OwnIdentity, ownIdentity, votesAlone } from './own-identity.js';
-import { evaluate, type Finding, invites, type Sighting, surveyMachines } from './sightings.js';
+import { historyOf, ownIdentity, votesAlone } from './own-identity.js';
+import { compareAll, type Finding, factsOf, invites, type Sighting, surveyMachines } from './sightings.js';
 
 /** Any standby points to the members, so a few are enough. */
 const MAX_STANDBYS = 3;
@@ -41,7 +41,7 @@ export class StartCheck {
   }
 
   /** Throws DirectoryError before any file is opened, so that a refused copy stays as it is, with its boot count. */
-  static async begin({ disk, dials, options }: LocalMachine): Promise<StartCheck> {
+  static async begin({ disk, dials, options }: Pick<LocalMachine, 'disk' | 'dials' | 'options'>): Promise<StartCheck> {
     const address = new OwnAddress(disk, options, await readAddresses(options.dataDir, disk));
     const check = new StartCheck({ disk, dials: dials(), address }, options);
     await check.#beforeOpen();
@@ -92,33 +92,29 @@ export class StartCheck {
     const { sightings, ownUrls } = await surveyMachines(dials, this.#options, own, urls);
     address.answersAt(ownUrls);
     const situation = this.#situation(own, known, sightings);
-    const findings = sightings.map((sighting) => evaluate(own, sighting, situation, this.#options));
-    this.#findings = findings;
-    // Only the log can show that an only voter's fork is its original, so `beforeStart` decides that.
-    const isUndecided = own.history === undefined && isOnlyVoterIn(known);
-    const mayStandBy = ({ action, isNamed }: Finding): boolean =>
-      isNamed && (action === 'stand-by' || (action === 'refuse' && isUndecided));
-    if (this.#options.mayJoin && findings.some(mayStandBy)) return;
-
     const { dataDir, namedUrls, advice } = this.#options;
-    const directory = {
-      dataDir,
-      advice,
-      clusterId: own.clusterId,
-      wasRecovered: Boolean(own.formerClusterIds?.length),
-    };
-    const refused = findings.filter(({ action }) => action === 'refuse' || action === 'stand-by');
+    const logUnread = isOnlyVoterIn(known) && own.history === null;
+    const canWait = !isOnlyVoterIn(known) && namedUrls.length > 0;
+    this.#findings = compareAll(own, sightings).map((one) => ({
+      ...one,
+      action: actionFor(one.relation, situation, { ...factsOf(one, this.#options), logUnread, canWait }),
+    }));
+    if (this.#findings.some(({ action }) => action === 'stand-by' || action === 'defer')) return;
+
+    const directory = { dataDir, advice, clusterId: own.clusterId, wasRecovered: own.formerClusterId !== null };
+    const refused = this.#findings.filter(({ action }) => action === 'refuse');
     const copy = refused.find(({ relation }) => relation !== 'same');
     if (copy !== undefined) throw copyRefusal(directory, copy);
-    // The named machines may be down, or on the move too. A member that cannot lead alone waits for them.
-    const mayWait = namedUrls.length > 0 && !isOnlyVoterIn(known);
-    const unnamed = refused.find(({ isNamed }) => !isNamed);
-    if (unnamed !== undefined && !mayWait) throw moveRefusal(directory, own.id, address.move, unnamed.url);
+    if (refused[0] !== undefined) throw moveRefusal(directory, own.id, address.move, refused[0].url);
   }
 
-  #situation(own: OwnIdentity, known: KnownMembers, sightings: readonly Sighting[]): Situation {
+  #situation(
+    own: OwnIdentity,
+    known: KnownMembers,
+    sightings: readonly Sighting[],
+  ): 'restarting' | 'invited' | 'uninvited' {
     if (!this.#deps.address.isNew) return 'restarting';
-    const ours = sightings.filter(({ report }) => compare(own, clusterIn(report)).relation === 'same');
+    const ours = sightings.filter(({ report }) => relationTo(own, report) === 'same');
     return this.#namesMember(known) || ours.some((one) => invites(own, one, this.#options)) ? 'invited' : 'uninvited';
   }
 
