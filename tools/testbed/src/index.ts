@@ -1,5 +1,6 @@
 export { cacheFolder } from './cache-folder.js';
 export { Authority, type KeyPair, withChain } from './certificates.js';
+export { copyLiveDirectory } from './copy-live-directory.js';
 export { etcdTools } from './etcd-tools.js';
 export { expectEventually, failPendingExpectations } from './expect-eventually.js';
 export { expectSafe } from './expect-safe.js';

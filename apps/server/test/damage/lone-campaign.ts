@@ -3,12 +3,11 @@
  * refuses with a text that says what is damaged and what to do. Two directories: one whose log goes back to its
  * beginning, and one whose log is compacted, so that a lost state cannot be built again.
  */
-import { cpSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
-import { freePorts, waitUntil } from '@understudy/testbed';
+import { copyLiveDirectory, freePorts, waitUntil } from '@understudy/testbed';
 import { parseCommandLine } from '../../src/config/command-line.js';
 import { resolveConfig } from '../../src/config/config.js';
 import type { RunningServer } from '../../src/running-server.js';
@@ -136,12 +135,11 @@ async function prepare(root: string, flags: readonly string[]): Promise<Prepared
   await lone.server.stop();
   lone = await start(live, flags);
   await write(lone.url, 'third', 20);
-  cpSync(live, older, { recursive: true });
+  copyLiveDirectory(live, older);
   await write(lone.url, 'fourth', 30);
   const content = await contentOf(lone);
-  // As a killed process leaves it: everything is acknowledged, and nothing closed. Copied in one turn, so that no
-  // write of the server, such as a checkpoint of leases, comes between two files.
-  cpSync(live, directory, { recursive: true });
+  // As a killed process leaves it: everything is acknowledged, and nothing closed.
+  copyLiveDirectory(live, directory);
   await lone.server.stop();
   return { flags, directory, older, content };
 }

@@ -2,7 +2,14 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
-import { expectEventually, freePorts, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import {
+  copyLiveDirectory,
+  expectEventually,
+  freePorts,
+  TestCluster,
+  type TestMember,
+  waitUntil,
+} from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
 import { base64, jsonCall } from '../json-call.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
@@ -35,7 +42,7 @@ it('a copy that is started while the original runs is refused and stops, and the
     '--initial-cluster-state=existing',
   ]);
   await expectEventually('the original has what was written', () => holds(original, 'before', 'x'));
-  await cp(original.dataDir, copy.dataDir, { recursive: true });
+  copyLiveDirectory(original.dataDir, copy.dataDir, original.process.pid);
 
   copy.process.start();
   expect(await copy.process.exited()).toMatchObject({ code: 1 });
@@ -150,13 +157,9 @@ it('a disk that is reverted while its member runs is detected by the leader from
   const client = new Client({ endpoints: [leader.clientUrl] }, { timeoutMs: 20_000 });
   await client.put('old', 'x');
   await expectEventually('the member has what was written', () => holds(victim, 'old', 'x'));
-  // Marking the directory with the cluster version renames files.
   await waitUntil('the directory is marked', () => victim.process.output.includes('the cluster has a new version'));
   const older = join(cluster.directory, 'older');
-  // A disk snapshot is of one moment. A copy that spans a write would count as damaged instead.
-  const pid = victim.process.pid as number;
-  process.kill(pid, 'SIGSTOP');
-  await cp(victim.dataDir, older, { recursive: true }).finally(() => process.kill(pid, 'SIGCONT'));
+  copyLiveDirectory(victim.dataDir, older, victim.process.pid);
   const load = new WriteLoad(client, 4);
   await load.more(200);
   await load.stop();

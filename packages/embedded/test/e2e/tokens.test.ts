@@ -1,7 +1,7 @@
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { Client, ClientError, type Keyspace } from '@understudy/client';
-import { waitUntil } from '@understudy/testbed';
+import { copyLiveDirectory, waitUntil } from '@understudy/testbed';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Tokens } from '../../src/coordination/tokens.js';
 import { type Cluster, ClusterError, type JoinOptions, join } from '../../src/index.js';
@@ -28,10 +28,7 @@ it('tokens rise after a restore from a backup of a running member', async () => 
   onTestFinished(() => rm(root, { recursive: true }));
   const first = await start({ dir: `${root}/data` });
   let last = await tokenOf(first);
-  await cp(`${root}/data`, `${root}/backup`, {
-    recursive: true,
-    filter: (path) => !/lock|ballast/i.test(path.slice(root.length)),
-  });
+  copyLiveDirectory(`${root}/data`, `${root}/backup`, first.status().pid as number);
   for (let n = 0; n < 10; n += 1) last = await tokenOf(first);
   await first.leave();
   expect(await tokenOf(await start({ dir: `${root}/backup` }))).toBeGreaterThan(last);
@@ -129,8 +126,9 @@ describe('in a new term', () => {
 });
 
 it('values, leaders and tokens continue when the member comes back without its data', async () => {
-  const dir = await mkdtemp(`${tmpdir()}/tokens-`);
-  onTestFinished(() => rm(dir, { recursive: true }));
+  const root = await mkdtemp(`${tmpdir()}/tokens-`);
+  onTestFinished(() => rm(root, { recursive: true }));
+  const dir = `${root}/data`;
   const cluster = await start({ dir });
   const terms: number[] = [];
   cluster.lead('chief', ({ token }) => terms.push(token), { ttlSeconds: 120 });
@@ -138,7 +136,7 @@ it('values, leaders and tokens continue when the member comes back without its d
   for (let n = 1; n <= 20; n += 1) await value.set(n);
   const before = await tokenOf(cluster);
   process.kill(cluster.status().pid as number, 'SIGSTOP');
-  await rm(`${dir}/member`, { recursive: true });
+  await rename(`${dir}/member`, `${root}/lost`);
   await restartMember(cluster);
   await waitUntil('the value is read again, and a new term begins', () => value.current === 0 && terms.length === 2);
   expect(await value.update((count) => count + 1)).toBe(1);
