@@ -10,7 +10,8 @@ import { ValueStore } from '../src/store/value-store.js';
 const PREFIX = 0x10;
 const FOLDER = '/state';
 const FILE = `${FOLDER}/000001.values`;
-const VALUE_BYTES = 700_000;
+/** Above the size up to which a collection gathers values, so that it moves them one by one. */
+const VALUE_BYTES = 1_100_000;
 /** The order in the file, which is not that of the keys. */
 const IDS = [5, 0, 9, 2, 11, 7, 1, 10, 4, 8, 3, 6];
 const LIVE = [0, 1, 3, 4, 5, 6, 7, 9, 11];
@@ -40,7 +41,7 @@ async function nearlyFull(disk = new MemoryDisk()) {
     true,
   );
   await closeStore(ordered);
-  disk.files.capacityBytes = disk.files.usedBytes + 7_400_000;
+  disk.files.capacityBytes = disk.files.usedBytes + 9_200_000;
   return open(disk);
 }
 
@@ -84,7 +85,8 @@ it('loses nothing in a power cut after any write, and finishes after the restart
     });
   isRecording = true;
   await store.collector.collectAll();
-  expect(images.size).toBeGreaterThan(LIVE.length);
+  // Each move writes the value, and then its pointer.
+  expect(images.size).toBeGreaterThan(2 * LIVE.length);
   for (const image of images.values()) {
     image.crash();
     const restarted = await open(new MemoryDisk({ files: image }));
