@@ -25,7 +25,7 @@ export {
 export type { PublicConfig as Config } from './config/public-config.js';
 export type { ServerOptions } from './config/server-options.js';
 export { type Environment, systemEnvironment } from './environment.js';
-export type { LeaveResult } from './modes/own-departure.js';
+export type { LeaveResult } from './modes/shutdown.js';
 export { type ListeningServer, RemovedError, type RunningServer, type ServerEnd } from './running-server.js';
 export type { ServerLogger, StartOptions } from './start-options.js';
 export { type ServerDeps, startServer } from './start-server.js';

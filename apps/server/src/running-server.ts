@@ -1,5 +1,5 @@
 /** The public face of a server in a program. */
-import type { LeaveResult } from './modes/own-departure.js';
+import type { LeaveResult } from './modes/shutdown.js';
 
 /** Why a server has ended. */
 export type ServerEnd =

@@ -93,7 +93,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'registry',
       'ladder',
       'standby',
-      'modes',
+      'machine',
       'state',
       'channel',
       'replica',

@@ -1,9 +1,10 @@
 /** Authentication: the credentials that every call is checked against, and the service that manages them. */
+
+import type { Tasks } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';
 import type { Member } from '../member/member.js';
-import type { Tasks } from '../member/tasks/tasks.js';
 import { Access } from './access.js';
 import { type AuthDeps, addAuthService } from './auth-service.js';
 import { InitialRoot } from './initial-root.js';

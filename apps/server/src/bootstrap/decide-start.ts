@@ -1,15 +1,6 @@
-/** Runs `decide` at a start: probes as often as it asks for, and throws its refusal. */
+/** Runs `decide` at a start: probes as often as it asks for. */
 import { setTimeout } from 'node:timers/promises';
-import {
-  type Ask,
-  type Decision,
-  type Dial,
-  type DiskState,
-  hasLog,
-  type MemberPlan,
-  readDiskState,
-  type StartRefusal,
-} from '@understudy/cluster/internal';
+import type { Ask, Decision, Dial, DiskState } from '@understudy/cluster/internal';
 import { formatId, randomId } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../config/config.js';
@@ -20,8 +11,6 @@ import { createProbe, type Probe } from './probe.js';
 import { markWiped, WipedError } from './wiped-mark.js';
 
 const RETRY_MS = 1000;
-
-type StartDecision = Exclude<Decision, Ask | StartRefusal>;
 
 export interface StartDeps {
   readonly disk: Disk;
@@ -35,23 +24,18 @@ export interface RetryDeps {
   readonly pause: () => Promise<void>;
 }
 
-/**
- * `activation` is what the previous mode of this process has decided, if anything; a log overrides it. Throws
- * ConfigError, and the errors of the disk.
- */
+/** For a directory without a log. Throws the errors of the disk. */
 export async function decideStart(
   { disk, dial, logger }: StartDeps,
   config: Config,
-  activation: MemberPlan | null,
-): Promise<StartDecision> {
-  if (activation !== null && !(await hasLog(config.dataDir, disk))) return activation;
-  const state = await readDiskState(config.dataDir, disk);
+  state: DiskState,
+): Promise<Decision> {
   const retry: RetryDeps = { onWait: (text) => logger.info(text), pause: () => setTimeout(RETRY_MS) };
   const probe = createProbe({ dial, statefulSet: null }, state, config);
   const decision = await askUntilDecided(retry, probe, state, config);
-  if (decision.kind !== 'refuse') return decision;
-  if (decision.error instanceof WipedError) await markWiped(config.dataDir, decision.error.seat, disk);
-  throw decision.error;
+  if (decision.kind === 'refuse' && decision.error instanceof WipedError)
+    await markWiped(config.dataDir, decision.error.seat, disk);
+  return decision;
 }
 
 export async function askUntilDecided(

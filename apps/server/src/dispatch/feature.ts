@@ -2,11 +2,12 @@
  * What a feature gets to install its handlers and background tasks. Features are installed in any order, so one that
  * uses another's handler looks it up at each call.
  */
+
+import type { Tasks } from '@understudy/cluster/internal';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { AuthDeps } from '../auth/auth-service.js';
 import type { Environment } from '../environment.js';
 import type { OpenMember } from '../member/open/open-member.js';
-import type { Tasks } from '../member/tasks/tasks.js';
 import type { LeaderCalls } from './leader-calls.js';
 
 export interface FeatureContext extends AuthDeps {

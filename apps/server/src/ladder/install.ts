@@ -1,7 +1,6 @@
 /** The ladder: the automation, the registry of standbys, and the services for operators. */
 
-import { CurrentPolicy, type ReplicaSet } from '@understudy/cluster/internal';
-import type { Verdict } from '@understudy/membership';
+import type { MemberMode, Registrar } from '@understudy/cluster/internal';
 import { InspectionPeerService } from '@understudy/protocol';
 import type { FeatureContext } from '../dispatch/feature.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';
@@ -12,8 +11,9 @@ import { addDepartureService } from './api/departure-service.js';
 import { visibleProblems } from './api/ladder-problems.js';
 import { addLadderService } from './api/ladder-service.js';
 import { memberAnswer, type Ports } from './inspection/answers.js';
+import { Inspector } from './inspection/inspector.js';
 import { asker } from './inspection/questions.js';
-import { assembleLadder, type Ladder } from './ladder.js';
+import { type Ladder, ladderOf } from './ladder.js';
 import { type OpenRegistrar, openRegistrar } from './standby-registration.js';
 
 export interface LadderContext {
@@ -21,36 +21,46 @@ export interface LadderContext {
   readonly standbys: OpenRegistrar;
 }
 
-/** Throws ConfigError if the flags have an invalid policy. */
-export function startLadder(
-  { member, opened, tasks, leaderCalls }: FeatureContext,
-  { peerPort, clientPort, replicaSet }: Ports & { readonly replicaSet?: ReplicaSet | undefined },
-): LadderContext {
-  const policy = new CurrentPolicy(member);
+interface AutomationDeps {
+  readonly metrics: LadderMetrics;
+  readonly newInspector: (onNews: () => void, registrar: Registrar) => Inspector;
+}
+
+/** What the server adds to the leader's executor. */
+export function automationDeps(
+  deps: Ports & Pick<FeatureContext, 'member' | 'opened' | 'leaderCalls'>,
+): AutomationDeps {
+  const { member, opened, leaderCalls, peerPort } = deps;
   const metrics = new LadderMetrics();
-  const standbys = openRegistrar(member, () => policy.policy);
-  const answer = memberAnswer(member, opened, { peerPort, clientPort });
+  member.metrics.include(metrics.registry);
+  const answer = memberAnswer(member, opened, deps);
   leaderCalls.serve(InspectionPeerService.methods.inspect, answer);
-  const inspection = {
-    ask: asker(member, leaderCalls, peerPort, answer),
-    connectionOf: (registrationId: number) => standbys.registrar.connectionOf(registrationId),
-    onVerdict: (registrationId: number, verdict: Verdict) => standbys.registrar.setVerdict(registrationId, verdict),
-  };
-  const ladder = assembleLadder({
-    member,
-    policy,
-    standbys: standbys.registrar,
-    transport: opened.transport,
+  return {
     metrics,
-    replicaSet,
-    inspection,
-  });
-  for (const task of [ladder.version, ladder.executor, ladder.departures, standbys]) tasks.add(task);
+    newInspector: (onNews, registrar) =>
+      new Inspector(
+        {
+          member,
+          ask: asker(member, leaderCalls, peerPort, answer),
+          connectionOf: (registrationId) => registrar.connectionOf(registrationId),
+          onVerdict: (registrationId, verdict) => registrar.setVerdict(registrationId, verdict),
+        },
+        onNews,
+      ),
+  };
+}
+
+export function startLadder(
+  { member, tasks }: FeatureContext,
+  { automation, registrar }: MemberMode<FeatureContext['opened'], Inspector>,
+): LadderContext {
+  const ladder = ladderOf(member, automation);
+  const standbys = tasks.add(openRegistrar(member, registrar));
+  tasks.add(ladder.version);
   member.state.on('members', () => ladder.version.check());
   member.metrics.include(
-    metrics.registry,
     reserveRegistry(member, ladder.executor),
-    problemRegistry(() => visibleProblems(member, ladder, standbys.registrar)),
+    problemRegistry(() => visibleProblems(member, ladder, registrar)),
   );
   return { ladder, standbys };
 }

@@ -1,9 +1,9 @@
 /** The automation of membership, with what the server adds: inspection, answers to rollouts, and the cluster version. */
 
-import { type Automation, type ExecutorDeps, startAutomation } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal';
 import type { Call } from '@understudy/rpc-server';
 import type { Member } from '../member/member.js';
-import { Inspector, type InspectorDeps } from './inspection/inspector.js';
+import type { Inspector } from './inspection/inspector.js';
 import { RolloutAnswers } from './rollout-answers.js';
 import { VersionRaiser } from './version-raiser.js';
 
@@ -12,18 +12,10 @@ export interface Ladder extends Automation<Call, Inspector> {
   readonly version: VersionRaiser;
 }
 
-interface LadderDeps extends Omit<ExecutorDeps<Inspector>, 'newInspector'> {
-  readonly member: Member;
-  readonly inspection?: Omit<InspectorDeps, 'member'>;
-}
-
-export function assembleLadder(deps: LadderDeps): Ladder {
-  const { member, policy, inspection } = deps;
-  const newInspector = inspection && ((onNews: () => void) => new Inspector({ ...inspection, member }, onNews));
-  const automation = startAutomation({ ...deps, newInspector });
+export function ladderOf(member: Member, automation: Automation<Call, Inspector>): Ladder {
   return {
     ...automation,
-    rollout: new RolloutAnswers(member, policy, automation.executor),
+    rollout: new RolloutAnswers(member, automation.policy, automation.executor),
     version: new VersionRaiser(member),
   };
 }

@@ -1,7 +1,6 @@
 /** Serves the `Registrar` to standbys over native RPC, on the peer port. There are no users there: see `StandbyTrust`. */
 import { TLSSocket } from 'node:tls';
-import { Registrar } from '@understudy/cluster/internal';
-import type { Policy } from '@understudy/membership';
+import type { Registrar } from '@understudy/cluster/internal';
 import { StandbyService } from '@understudy/protocol';
 import { closeWith, HostGuard, rawHttpResponse, ServiceTableBuilder, WebSocketRpcServer } from '@understudy/rpc-server';
 import { Access } from '../auth/access.js';
@@ -21,8 +20,7 @@ const NO_TOKENS_MS = 0;
 /** A placeholder for the name in a verified certificate, which does not matter here, and may be missing. */
 const CERTIFIED = 'certified';
 
-export function openRegistrar(member: Member, policy: () => Policy): OpenRegistrar {
-  const registrar = new Registrar(member, policy);
+export function openRegistrar(member: Member, registrar: Registrar): OpenRegistrar {
   const table = new ServiceTableBuilder();
   table.addStream(StandbyService.methods.register, (sink, call) => registrar.open(sink, call.commonName === CERTIFIED));
   // Peers may use any host name; web pages are refused.
@@ -40,7 +38,6 @@ export function openRegistrar(member: Member, policy: () => Policy): OpenRegistr
     },
     stop: () => {
       stopped = true;
-      registrar.stop();
       sockets.close();
     },
   };

@@ -1,5 +1,6 @@
 /** etcdserverpb.Lease. Leases and their keys are replicated; only the leader knows when a lease expires. */
 import { randomBytes } from 'node:crypto';
+import { Leadership } from '@understudy/cluster/internal';
 import type { Mvcc } from '@understudy/mvcc';
 import {
   etcdErrors,
@@ -21,7 +22,6 @@ import type { Access } from '../auth/access.js';
 import { checkExecution } from '../dispatch/gates.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason } from '../member/errors.js';
-import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 import { FORWARDED_RENEWAL } from './forwarded-renewal.js';
 import type { LeaseCheckpoints } from './lease-checkpoints.js';

@@ -1,6 +1,6 @@
 /** etcdserverpb.Maintenance: status, alarms, hashes, disk space, moving the leader. Snapshots are in `snapshot-save.ts`. */
 
-import { type MemberCommands, ownFault } from '@understudy/cluster/internal';
+import { Leadership, type MemberCommands, ownFault } from '@understudy/cluster/internal';
 import { describeFault } from '@understudy/membership';
 import {
   AlarmAction,
@@ -25,7 +25,6 @@ import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { inOurWords } from '../ladder/api/ladder-service.js';
 import { asSeenAtStandby } from '../ladder/api/standbys.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
-import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 import { stateSizes } from '../member/state-sizes.js';
 import { timed } from '../telemetry/member-metrics.js';

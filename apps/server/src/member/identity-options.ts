@@ -5,7 +5,7 @@ import { ADVICE } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 
 export function identityOptions(config: Config): IdentityOptions {
-  const { dataDir, advertisePeerUrls: peerUrls, join, embedded, electionTimeoutMs } = config;
+  const { dataDir, advertisePeerUrls: peerUrls, join, embedded, heartbeatIntervalMs, electionTimeoutMs } = config;
   // An outdated entry for this member names no other machine.
   const listed = config.initialCluster.flatMap((member) => (member.name === config.name ? [] : member.peerUrls));
   const ownUrls = [...peerUrls, ...config.advertiseClientUrls];
@@ -18,6 +18,7 @@ export function identityOptions(config: Config): IdentityOptions {
     arbiter: embedded,
     advice: ADVICE,
     restartUrls: join.length > 0 ? null : otherUrls(config),
+    heartbeatIntervalMs,
     electionTimeoutMs,
   };
 }

@@ -1,11 +1,11 @@
 /** Migration from etcd: its service, and the task that makes `--await-migration` hold for members without the flag. */
 
+import type { Tasks } from '@understudy/cluster/internal';
 import { repeat } from '@understudy/cluster/internal';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { EMPTY_REVISION, isClosed } from '../member/migration-status.js';
-import type { Task, Tasks } from '../member/tasks/tasks.js';
 import { addMigrationService } from './migration-service.js';
 
 interface MigrationContext {
@@ -19,7 +19,7 @@ export function installMigration({ table, member, tasks }: MigrationContext): vo
   if (member.config.awaitMigration) tasks.add(closeCluster(member));
 }
 
-function closeCluster(member: Member): Task {
+function closeCluster(member: Member): { stop(): void } {
   const { state, node, logger, config } = member;
   let isProposing = false;
   const stop = repeat(member, config.heartbeatIntervalMs, () => {

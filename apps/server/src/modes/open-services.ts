@@ -1,12 +1,6 @@
-/** Assembles a running member from its opened parts: installs the features, and connects them to the two ports. */
+/** Installs a member's features, and connects them to the two ports. */
 
-import {
-  followOwnMark,
-  type MemberRejection,
-  peerFaults,
-  type ReplicaSet,
-  type SetAsideData,
-} from '@understudy/cluster/internal';
+import { type MemberMode, type MemberStart, peerFaults, type ReplicaSet } from '@understudy/cluster/internal';
 import { DepartureService } from '@understudy/protocol';
 import {
   type ClientBackend,
@@ -20,7 +14,7 @@ import { openAuth } from '../auth/install.js';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { Dispatcher } from '../dispatch/dispatcher.js';
-import { LeaderCalls } from '../dispatch/leader-calls.js';
+import type { FeatureContext } from '../dispatch/feature.js';
 import { MeasuredCalls } from '../dispatch/measured-calls.js';
 import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
@@ -28,17 +22,17 @@ import { LearnerForwarding } from '../forwarding/learner-forwarding.js';
 import { encodeIdentity } from '../forwarding/member-identity.js';
 import { portOptions } from '../forwarding/port-options.js';
 import type { IntegrityContext } from '../integrity/install.js';
-import type { RepairHost } from '../integrity/repair-deps.js';
 import type { LeaveCall } from '../ladder/api/departure-service.js';
+import type { Inspector } from '../ladder/inspection/inspector.js';
 import { startLadder } from '../ladder/install.js';
 import type { Ladder } from '../ladder/ladder.js';
-import { type AttachmentFindings, type Findings, idleRepair } from '../member/findings.js';
+import type { AttachmentFindings } from '../member/findings.js';
 import { DETECTORS } from '../member/health/detectors.js';
 import { DiskHeadroom } from '../member/health/disk-headroom.js';
 import { Member } from '../member/member.js';
 import { type OpenMember, peerBackend } from '../member/open/open-member.js';
-import { Tasks } from '../member/tasks/tasks.js';
-import { startUpkeep } from '../member/tasks/upkeep.js';
+import { followClusterVersion } from '../member/tasks/directory-format.js';
+import { publishMemoryLimit } from '../member/tasks/memory-notice.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { withCommandEvents } from '../status/events/command-events.js';
 import { EventRecorder } from '../status/events/event-recorder.js';
@@ -48,7 +42,6 @@ import { openMetrics } from '../status/member-stats.js';
 import type { ProcessDetectors } from '../status/readiness.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
-import type { ServerMetrics } from '../telemetry/metrics.js';
 import type { Traces } from '../telemetry/traces.js';
 import { FEATURES, type MemberContext } from './features.js';
 
@@ -59,60 +52,50 @@ export interface OpenServices extends MemberProbes {
   readonly backend: ClientBackend;
   /** Asks the leader to let a member leave. */
   readonly leave: LeaveCall;
-  /** This member is asked to leave, or was when it was removed: its process exits then. */
+  /** @deprecated Use that of `PeerMode`. */
   readonly isAskedToLeave: () => boolean;
-  /** See `PublishLoop`. */
+  /** @deprecated Use that of `PeerMode`. */
   readonly joined: Promise<void>;
-  /** To be called before any client is served. Throws if this member must not serve. */
+  /** @deprecated `PeerMode.open` runs these checks. */
   checkBeforeServing(): Promise<void>;
-  /** See `Tasks`. */
+  /** @deprecated `PeerMode.stop` runs these last steps. */
   finish(): Promise<unknown> | null;
   /** Stops the timers. */
   stop(): void;
 }
 
-export interface ServicesDeps extends Pick<RepairHost, 'reopen'> {
-  readonly opened: OpenMember;
+type RpcBackend = ReturnType<typeof rpcBackend>;
+
+/** What the services of every mode need. */
+export interface ModeDeps {
+  readonly logger: Logger;
   readonly environment: Environment;
   readonly clientPort: ForwardingPort;
   readonly peerPort: PeerPort;
-  readonly logger: Logger;
+  readonly replicaSet: ReplicaSet | undefined;
+  readonly processDetectors: ProcessDetectors;
+}
+
+export interface MemberDeps extends ModeDeps {
   /** Null while tracing is off. */
   readonly traces: Traces | null;
-  readonly replicaSet?: ReplicaSet | undefined;
-  readonly setAside: SetAsideData;
-  readonly processDetectors: ProcessDetectors;
   readonly attached: AttachmentFindings;
-  readonly identity: Findings['identity'];
-  /** The cluster has rejected this member. */
-  readonly onRejected: (why: MemberRejection) => void;
 }
 
-/** If it throws, no task is left running. */
-export function openServices(deps: ServicesDeps, config: Config): OpenServices & HealthSource {
-  const { node, state } = deps.opened;
-  // Any number of tasks listen to these two.
-  node.setMaxListeners(0);
-  state.setMaxListeners(0);
-  const tasks = new Tasks({ node, config });
-  try {
-    return assemble(deps, config, tasks);
-  } catch (error) {
-    tasks.stop();
-    throw error;
-  }
-}
-
-function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenServices & HealthSource {
-  const { opened, logger, clientPort, peerPort, processDetectors } = deps;
-  const metrics = openMetrics(opened, config, () => backend.grpcBytes);
-  metrics.include(certificateRegistry(clientPort, peerPort));
-  const repair = idleRepair();
-  const member = newMember({ ...deps, repair }, config, metrics, tasks);
-  const context = installFeatures({ ...deps, repair }, member, tasks);
-  const { table, access, leaderCalls, events, ladder, standbys } = context;
+export function openServices(
+  deps: MemberDeps & IntegrityContext & Pick<FeatureContext, 'opened' | 'member' | 'tasks' | 'leaderCalls'>,
+  mode: MemberMode<OpenMember, Inspector>,
+): OpenServices & HealthSource & { readonly backend: RpcBackend } {
+  const { opened, member, tasks, leaderCalls, logger, clientPort, peerPort, processDetectors } = deps;
+  const { config, state } = member;
+  const basis = { ...deps, ...openAuth(member), table: new ServiceTableBuilder() };
+  const context: MemberContext = { ...basis, ...startLadder(basis, mode), events: new EventRecorder(member) };
+  for (const install of Object.values(FEATURES)) install(context);
+  const { table, access, events, ladder, standbys } = context;
   const forwarder = new LearnerForwarding(member, { ...deps, ...opened });
-  const { joined } = startUpkeep(context, deps.onRejected);
+  publishMemoryLimit(member, tasks);
+  tasks.add({ stop: followClusterVersion(member, opened) });
+  state.on('installed', () => logger.info({ index: state.durable.index }, 'installed a snapshot from a peer'));
   opened.setPeerCallHandler((body) => leaderCalls.answer(body));
   const onStandby: typeof standbys.onUpgrade = (request, socket, head) => {
     // Clones of an only voter have the same ids. If several of them added members, their logs would mix.
@@ -147,28 +130,33 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
     ladder,
     dispatcher,
     backend,
-    joined,
+    joined: mode.joined,
     leave: (request, call) => leaderCalls.call(DepartureService.methods.leave, request, call),
-    isAskedToLeave: followOwnMark(opened.state, opened.id, opened.life.bootCount),
+    isAskedToLeave: () => mode.isAskedToLeave(),
     checkBeforeServing: () => tasks.runStartupChecks(),
     finish: () => tasks.finish(),
     stop: () => tasks.stop(),
   };
 }
 
-function newMember(
-  { opened, logger, environment, attached, identity, repair, setAside }: ServicesDeps & IntegrityContext,
+export function newMember(
+  deps: MemberDeps & MemberStart<OpenMember> & Pick<IntegrityContext, 'repair'>,
   config: Config,
-  metrics: ServerMetrics,
-  tasks: Tasks,
+  grpcBytes: () => RpcBackend['grpcBytes'],
 ): Member {
+  const { member: opened, machine, tasks, logger, environment, attached, identity, repair } = deps;
   const { id, clusterId, node, state, ballast, files } = opened;
+  // Any number of tasks listen to the state.
+  state.setMaxListeners(0);
+  const metrics = openMetrics(opened, config, grpcBytes);
+  metrics.include(certificateRegistry(deps.clientPort, deps.peerPort));
   const parts = { id, clusterId, config, node, state, metrics, logger };
   const headroom = tasks.add(new DiskHeadroom(parts, () => files.disk.freeBytes?.(files.folder)));
   return new Member({
     ...parts,
     findings: { ...attached, identity, repair },
-    keptData: () => setAside.missingFrom({ clusterId: formatId(clusterId), founders: opened.founding.founders }),
+    keptData: () =>
+      machine.setAside.missingFrom({ clusterId: formatId(clusterId), founders: opened.founding.founders }),
     isUnattended: environment.isUnattended,
     memoryLimit: environment.memoryLimit,
     diskFull: () => ballast.missing || headroom.isLow,
@@ -179,25 +167,4 @@ function newMember(
         ({ memberId, name, cause }) => `member ${name || formatId(memberId)} cannot be reached: ${cause}`,
       ),
   });
-}
-
-function installFeatures(deps: ServicesDeps & IntegrityContext, member: Member, tasks: Tasks): MemberContext {
-  const { opened, environment, reopen, repair } = deps;
-  const basis = {
-    ...openAuth(member),
-    opened,
-    environment,
-    tasks,
-    table: new ServiceTableBuilder(),
-    leaderCalls: new LeaderCalls(member),
-  };
-  const context: MemberContext = {
-    ...basis,
-    ...startLadder(basis, deps),
-    reopen,
-    repair,
-    events: new EventRecorder(member),
-  };
-  for (const install of Object.values(FEATURES)) install(context);
-  return context;
 }

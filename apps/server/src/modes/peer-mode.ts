@@ -1,228 +1,162 @@
-/** The process as a member: it serves clients from an opened member, and closes the services when `MemberLifecycle` says so. */
+/** The server as a member: what its client port and its services do in each phase of `MemberMode`. */
 
 import { setTimeout } from 'node:timers/promises';
 import {
-  type IdentityStatus,
-  type LifecycleHost,
-  type LocalMachine,
-  MemberLifecycle,
+  type LeaveAnswer,
+  MemberMode,
   MemberRejectedError,
-  type MemberRejection,
-  type Mode,
+  type MemberStart,
   type ModeEnd,
-  type NoMember,
-  type OwnAddress,
-  Rejections,
-  type StartContext,
+  RefusedChange,
 } from '@understudy/cluster/internal';
 import { explainDiskFull } from '@understudy/data-dir';
-import { ClusterService } from '@understudy/protocol';
+import { ClusterService, etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
 import { formatId, type ReplicatedState } from '@understudy/state-machine';
 import { markWiped, wipedText } from '../bootstrap/wiped-mark.js';
 import type { Config } from '../config/config.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
-import { type OpenMember, openMember } from '../member/open/open-member.js';
-import { openTraces, type Traces } from '../telemetry/traces.js';
-import { localMachine, type MachineDeps } from './local-machine.js';
-import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
+import type { Inspector } from '../ladder/inspection/inspector.js';
+import { automationDeps } from '../ladder/install.js';
+import { idleRepair } from '../member/findings.js';
+import type { OpenMember } from '../member/open/open-member.js';
+import { type MemberDeps, newMember, type OpenServices, openServices } from './open-services.js';
 
 /** A stop waits only so long for the index, and begins no save that would take longer. */
 const MAX_SAVE_MS = 2000;
 const MAX_SAVED_RECORDS = 1_000_000;
 
-export interface PeerModeDeps extends MachineDeps, Pick<ServicesDeps, 'replicaSet' | 'processDetectors' | 'attached'> {}
-
-/**
- * If this machine is not a member, returns what it is instead. Throws if it cannot start; then nothing is left open but
- * the ports.
- */
-export async function openPeerMode(
-  deps: PeerModeDeps,
-  config: Config,
-  context: StartContext,
-): Promise<PeerMode | NoMember> {
-  const traces = config.tracing ? await openTraces(config.tracing, deps.logger) : null;
-  const rejections = new Rejections();
-  const machine = localMachine(deps, config);
-  const started = await openMember({ ...deps, machine, onRejected: rejections.report }, config, context);
-  if (started.kind !== 'member') return started;
-  const { member, address } = started;
-  try {
-    // The node may have failed before there was a listener.
-    if (member.node.failure !== null) throw member.node.failure;
-    const mode = new PeerMode({ ...deps, machine, traces, address }, config, member, rejections);
-    await mode.open();
-    return mode;
-  } catch (error) {
-    deps.peerPort.release();
-    // The first error is the cause; one from closing must not replace it.
-    await member.node.stop().catch(() => undefined);
-    throw error;
-  }
-}
-
-interface RunningDeps extends PeerModeDeps {
-  readonly machine: LocalMachine;
-  readonly traces: Traces | null;
-  readonly address: OwnAddress;
-}
-
-export class PeerMode implements Mode {
-  readonly kind = 'peer';
-  readonly #deps: RunningDeps;
-  readonly #config: Config;
-  readonly member: OpenMember;
+export class PeerMode extends MemberMode<OpenMember, Inspector> {
   readonly services: OpenServices;
   readonly probes: OpenServices['probes'];
   /** See `HealthSource`. */
   readonly whyNotServing: () => Promise<string | null>;
-  readonly #lifecycle: MemberLifecycle;
+  readonly #deps: MemberDeps;
+  readonly #config: Config;
+  readonly #leaderCalls: LeaderCalls;
   #indexSaved: Promise<void> | undefined;
-  readonly joined: Promise<void>;
-  readonly ended: Promise<ModeEnd>;
+  #hasServed = false;
+  /** The process ends with this mode. */
+  #exits = false;
 
-  constructor(deps: RunningDeps, config: Config, member: OpenMember, rejections: Rejections) {
+  constructor(deps: MemberDeps, config: Config, start: MemberStart<OpenMember>) {
+    const { member: opened, tasks } = start;
+    const repair = idleRepair();
+    const member = newMember({ ...deps, ...start, repair }, config, () => services.backend.grpcBytes);
+    const parts = { ...deps, opened, member, tasks, repair, leaderCalls: new LeaderCalls(member) };
+    const storage = {
+      isFull: member.diskFull,
+      state: { isWriting: () => opened.node.isFlushing, progress: () => opened.disk.stateFlushes },
+      onWritable: (writable: boolean) => {
+        opened.disk.writable = writable;
+      },
+    };
+    super(start, { ...automationDeps(parts), local: member, storage, replicaSet: deps.replicaSet });
     this.#deps = deps;
     this.#config = config;
-    this.member = member;
-    const reopen = (whileClosed: () => Promise<void>): void =>
-      void this.#lifecycle.stop({ kind: 'damaged' }, whileClosed);
-    const identity: IdentityStatus = { secondLeader: null };
-    const services = openServices({ ...deps, opened: member, identity, onRejected: rejections.report, reopen }, config);
+    this.#leaderCalls = parts.leaderCalls;
+    const reopen = (whileClosed: () => Promise<void>): void => void this.end({ kind: 'damaged' }, whileClosed);
+    const services: ReturnType<typeof openServices> = openServices({ ...parts, reopen }, this);
     this.services = services;
     this.probes = services.probes;
     this.whyNotServing = services.whyNotServing;
-    this.joined = this.services.joined;
-    this.#lifecycle = new MemberLifecycle(deps.machine, {
-      member,
-      rejections,
-      address: deps.address,
-      status: identity,
-      updateUrls: this.#urlUpdater(),
-      onLeaving: () => void this.#stopServing(),
-      close: (end, closeMember) => this.#close(end, closeMember),
-      abort: (error) => this.#abort(error),
-      release: () => this.#release(),
-      refuseWiped: config.join.length === 0 ? () => this.#refuseWiped() : undefined,
-    });
-    this.ended = this.#lifecycle.ended;
-  }
-
-  get memberId(): number {
-    return this.member.id;
-  }
-
-  /** Begins to serve clients, unless the cluster rejects this member. To be called once. */
-  async open(): Promise<void> {
-    const { logger, clientPort } = this.#deps;
-    const { services } = this;
-    const { id, clusterId } = this.member;
-    try {
-      await services.checkBeforeServing();
-    } catch (error) {
-      this.#lifecycle.stopChecks();
-      services.stop();
-      services.backend.close();
-      throw error;
-    }
-    if (!this.#lifecycle.begin()) {
-      // The port closes only a backend that it has served.
-      services.backend.close();
-      return;
-    }
-    clientPort.open(services.backend, services.probes);
-    const client = this.#config.listenClientUrls;
-    void this.member.ballast.keep();
-    logger.info({ id: formatId(id), cluster: formatId(clusterId), client }, 'serving');
-  }
-
-  #urlUpdater(): LifecycleHost['updateUrls'] {
-    const { id, node } = this.member;
-    const leaderCalls = new LeaderCalls(this.services.member);
-    const timeoutMs = 5 * this.#config.electionTimeoutMs;
-    return (peerUrls) =>
-      node.isLeader
-        ? this.services.ladder.commands.update(id, peerUrls, { raw: null, timeoutMs })
-        : leaderCalls.ask(node.leader, ClusterService.methods.memberUpdate, { id, peerUrls: [...peerUrls] }, timeoutMs);
   }
 
   /** Saves the index first, in full service: the clients of a single member have nowhere else to go. */
-  stop(): void {
-    if (this.#lifecycle.phase === 'stopping' || this.#lifecycle.phase === 'failed') return;
-    const { state } = this.member;
-    this.#indexSaved ??= saveIndexBeforeStop(state);
-    void this.#indexSaved.then(() => this.#lifecycle.stop({ kind: 'stopped' }));
+  override stop(): void {
+    if (this.isEnding) return;
+    this.#indexSaved ??= saveIndexBeforeStop(this.member.state);
+    void this.#indexSaved.then(() => super.stop());
   }
 
-  /** Ends the mode without a handover. The process continues. */
-  close(): void {
-    void this.#lifecycle.stop({ kind: 'closed' });
+  async askToLeave(withinMs: number, timeoutMs: number): Promise<LeaveAnswer | null> {
+    try {
+      const request = { id: this.memberId, timeoutMs: withinMs, stops: true };
+      const { left, waitsFor } = await this.services.leave(request, { raw: null, timeoutMs });
+      return left ? null : { text: waitsFor, isFinal: false };
+    } catch (error) {
+      if (!(error instanceof RpcError)) return { text: String(error), isFinal: false };
+      return {
+        text: error.cause instanceof RefusedChange ? error.cause.message : error.text,
+        isFinal: isRefusal(error),
+      };
+    }
   }
 
-  rejected(why: MemberRejection): void {
-    this.#lifecycle.rejected(why);
+  protected askToUpdateUrls(urls: readonly string[], timeoutMs: number): Promise<unknown> {
+    const { id, node } = this.member;
+    return this.#leaderCalls.ask(
+      node.leader,
+      ClusterService.methods.memberUpdate,
+      { id, peerUrls: [...urls] },
+      timeoutMs,
+    );
   }
 
-  isAskedToLeave(): boolean {
-    return this.services.isAskedToLeave();
+  protected override onServing(): void {
+    const { logger, clientPort } = this.#deps;
+    const { id, clusterId, ballast } = this.member;
+    this.#hasServed = true;
+    clientPort.open(this.services.backend, this.probes);
+    void ballast.keep();
+    logger.info({ id: formatId(id), cluster: formatId(clusterId), client: this.#config.listenClientUrls }, 'serving');
   }
 
-  async #stopServing(): Promise<void> {
+  protected override async onLeaving(): Promise<void> {
     this.services.drain();
-    this.services.stop();
-    if (this.services.isAskedToLeave()) {
+    if (this.isAskedToLeave()) {
       // Whoever asked may know no other endpoint, and asks again. After that, no client must connect: the process exits.
       await setTimeout(this.#config.electionTimeoutMs / 2);
-      if (this.#lifecycle.phase !== 'leaving') return;
+      if (this.phase !== 'leaving') return;
       this.#deps.clientPort.drain();
     }
     // Open requests may finish: one of them may be the request for this removal.
     this.services.backend.drain();
     await setTimeout(this.#config.electionTimeoutMs);
-    if (this.#lifecycle.phase === 'leaving') this.#deps.clientPort.release();
+    if (this.phase === 'leaving') this.#deps.clientPort.release();
   }
 
-  async #refuseWiped(): Promise<Error> {
-    const { dataDir } = this.#config;
-    const { identity } = this.member.log;
-    this.#deps.clientPort.release();
-    await markWiped(dataDir, identity, this.#deps.environment.disk).catch((error: unknown) =>
-      this.#deps.logger.warn({ err: error }, 'could not mark the data directory'),
-    );
-    return new MemberRejectedError(wipedText(dataDir, identity));
-  }
-
-  async #close(end: ModeEnd, closeMember: () => Promise<void>): Promise<void> {
-    this.services.drain();
-    const lastSteps = end.kind === 'stopped' ? this.services.finish() : null;
-    // The background loops need a member that accepts proposals.
-    this.services.stop();
-    // If the process continues in another mode, its client port stays open.
+  protected override onStopping(end: ModeEnd): void {
     const isRemoved = end.kind === 'removed' && end.reason === undefined;
-    const exits =
-      end.kind === 'stopped' || (isRemoved && (this.#config.onRemoval === 'exit' || this.services.isAskedToLeave()));
-    if (exits) this.#deps.clientPort.drain();
-    if (lastSteps !== null) await lastSteps;
-    await closeMember();
-    // The next mode does not wait for the collector.
-    const lastSpans = this.#deps.traces?.close();
-    if (exits && lastSpans !== undefined) await lastSpans;
+    this.#exits = end.kind === 'stopped' || (isRemoved && (this.#config.onRemoval === 'exit' || this.isAskedToLeave()));
+    this.services.drain();
+    // If the process continues in another mode, its client port stays open.
+    if (this.#exits) this.#deps.clientPort.drain();
   }
 
-  async #abort(error: unknown): Promise<unknown> {
+  protected override async onFailed(error: unknown): Promise<unknown> {
     this.services.failed();
-    this.services.stop();
     const explained = await explainDiskFull(error, this.#config.dataDir, this.member.ballast);
     // Let the calls that failed with it be answered first.
     await new Promise((resolve) => setImmediate(resolve));
-    void this.#deps.traces?.close();
     return explained;
   }
 
-  async #release(): Promise<void> {
-    this.#deps.clientPort.release();
+  protected override async onReleased(): Promise<void> {
+    // The port closes only a backend that it has served.
+    if (!this.#hasServed) this.services.backend.close();
     await this.member.ballast.stop();
+    // The next mode does not wait for the collector.
+    const lastSpans = this.#deps.traces?.close();
+    if (this.#exits) await lastSpans;
   }
+
+  /** With `--join`, the machine can find its cluster as a standby. */
+  protected override refuseWiped(): Promise<Error> | null {
+    const { dataDir, join } = this.#config;
+    if (join.length > 0) return null;
+    const { clientPort, environment, logger } = this.#deps;
+    const { identity } = this.member.log;
+    clientPort.release();
+    return markWiped(dataDir, identity, environment.disk)
+      .catch((error: unknown) => logger.warn({ err: error }, 'could not mark the data directory'))
+      .then(() => new MemberRejectedError(wipedText(dataDir, identity)));
+  }
+}
+
+/** The member is the last machine, or the cluster version is too low. */
+function isRefusal({ text, code }: RpcError): boolean {
+  const name = etcdErrorName(text);
+  return code === StatusCode.FAILED_PRECONDITION && (name === undefined || name === 'notCapable');
 }
 
 /** Spares the next start the records that are newer than the saved index. The member still serves meanwhile. */

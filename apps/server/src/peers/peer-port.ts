@@ -2,7 +2,7 @@
 
 import type { Server as HttpServer } from 'node:http';
 import type { Server } from 'node:net';
-import { type ClusterMemory, type Dial, type EndpointMember, PeerEndpoint } from '@understudy/cluster/internal';
+import { type Dial, type EndpointMember, PeerEndpoint } from '@understudy/cluster/internal';
 import {
   bindUrls,
   closeWith,
@@ -82,10 +82,14 @@ export class PeerPort extends PeerEndpoint<PeerBackend> {
     };
   }
 
-  /** From now on all requests but those for `inspect` are answered with 404. */
-  override standBy(memory: () => ClusterMemory, inspect?: PeerPortDeps['inspect']): void {
+  /** Until the mode ends, the port of a standby answers these requests, and all others with 404. */
+  answerInspections(inspect: PeerPortDeps['inspect']): void {
     this.#inspect = inspect;
-    super.standBy(memory);
+  }
+
+  override release(): void {
+    this.#inspect = undefined;
+    super.release();
   }
 
   close(): void {

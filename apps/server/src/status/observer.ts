@@ -1,4 +1,6 @@
 /** understudy.v1.Observer: the stream of the state, the reports of members, what-if, and who the caller is. */
+
+import { Leadership } from '@understudy/cluster/internal';
 import {
   ObserverService,
   type PermissionType,
@@ -11,7 +13,6 @@ import { type AuthDeps, EVERYTHING } from '../auth/auth-service.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
-import { Leadership } from '../member/leadership.js';
 import { maySeeClients, reportWithoutClients } from './client-visibility.js';
 import { explainMissingWhatIf } from './compat/earlier-peers.js';
 import { Feed } from './feed.js';

@@ -125,7 +125,7 @@ it.skipIf(process.platform !== 'linux')(
       descriptors: peaks(samples, 'descriptors'),
     };
     const [median, p90, longest] = [0.5, 0.9, 1].map((part) => repairsMs[Math.ceil(part * repairsMs.length) - 1]);
-    const snapshots = lines('took over a snapshot').length;
+    const snapshots = lines('installed a snapshot from a peer').length;
     const fullBackups = lines('made a full backup').length;
     console.log({
       corrupted,

@@ -33,7 +33,7 @@ it('a member that was away catches up after one snapshot, however few entries ar
   await load.more(1000);
   await waitUntil('it keeps up', async () => (await lag()) < 200, CATCH_UP_MS);
   await load.stop();
-  const snapshots = away.process.output.match(/took over a snapshot from a peer/g) ?? [];
+  const snapshots = away.process.output.match(/installed a snapshot from a peer/g) ?? [];
   expect(snapshots.length).toBeLessThanOrEqual(2);
   await expectNothingLost(client, load);
   await client.close();

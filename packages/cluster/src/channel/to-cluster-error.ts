@@ -1,7 +1,7 @@
 /** Converts whatever a call has met to the error that users get. */
 import type { RaftNodeError, RaftNodeErrorCode } from '@understudy/raft-node';
 import { RefusedChange } from '../ladder/member-commands.js';
-import { MemberRejectedError } from '../modes/member-lifecycle.js';
+import { MemberRejectedError } from '../machine/member-mode.js';
 import { ClusterError, type ClusterErrorCode } from '../runtime/errors.js';
 
 /** All others mean that no leader took the call: it may succeed later, or on another member. */

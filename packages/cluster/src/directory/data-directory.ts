@@ -64,7 +64,7 @@ export async function makeDirectory(path: string, shown = path, disk: Disk = sys
   try {
     await disk.makeFolder(path, 0o700);
   } catch (error) {
-    throw new DirectoryError(`cannot use ${shown}: ${(error as Error).message}`);
+    throw new DirectoryError(`cannot use ${shown}: ${(error as Error).message}`, { cause: error });
   }
 }
 

@@ -85,6 +85,11 @@ export { MemberCommands, RefusedChange } from '../ladder/member-commands.js';
 export { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from '../ladder/operator-change.js';
 export { plannedChange, recordOf } from '../ladder/planned-change.js';
 export { faultOfReplicaSet, type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
+export type { MachineHost, MemberHost } from '../machine/host.js';
+export { type LeaveAnswer, MemberMode, MemberRejectedError, type MemberStart } from '../machine/member-mode.js';
+export type { ClusterChange, ModeEnd } from '../machine/mode.js';
+export { type Machine, runMachine } from '../machine/run-machine.js';
+export type { StandbyMode } from '../machine/standby-mode.js';
 export { DiskProbe } from '../member/health/disk-probe.js';
 export { diskFault, ownFault } from '../member/health/faults.js';
 export { OwnHealth, type WatchedStorage } from '../member/health/own-health.js';
@@ -92,24 +97,14 @@ export { peerFaults, unconnectedVoters } from '../member/health/peer-faults.js';
 export type { IdentityStatus } from '../member/identity/conflict-reports.js';
 export { OwnAddress } from '../member/identity/own-address.js';
 export { StartCheck } from '../member/identity/start-check.js';
+export { Leadership } from '../member/leadership.js';
 export type { Dials, IdentityOptions, LocalMachine } from '../member/local-machine.js';
 export type { LocalMember, TimeLimit } from '../member/local-member.js';
-export { closeLog, createLog, type OpenedLog, resumeLog, type StartContext } from '../member/member-log.js';
+export { closeLog, createLog, type OpenedLog, resumeLog } from '../member/member-log.js';
 export { listed, memberName, nameById, namedMember, nameOf } from '../member/member-name.js';
-export type { TransportHost } from '../member/member-transport.js';
 export { PublishLoop, publishMember } from '../member/publish-loop.js';
-export {
-  type ClusterMember,
-  type MemberHost,
-  memberReport,
-  type NoMember,
-  startMember,
-} from '../member/start-member.js';
-export { BootstrapMode, waitToBootstrap } from '../modes/bootstrap-mode.js';
-export { type LifecycleHost, MemberLifecycle, MemberRejectedError } from '../modes/member-lifecycle.js';
-export type { Mode, ModeEnd } from '../modes/mode.js';
-export { type ClusterChange, type LoopEnd, ModeLoop } from '../modes/mode-loop.js';
-export { openStandby, type Standby, type StandbyHost, unregister } from '../modes/standby.js';
+export { type ClusterMember, memberReport } from '../member/start-member.js';
+export type { Tasks } from '../member/tasks.js';
 export { addressUrl, type Destination, describeDestination, destinationsOf, dialTo } from '../net/addresses.js';
 export type { Dial } from '../net/dial.js';
 export { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';

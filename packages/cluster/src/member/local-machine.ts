@@ -21,6 +21,7 @@ export interface IdentityOptions extends RestartOptions {
    * that.
    */
   readonly arbiter?: { readonly autoRecover: boolean } | undefined;
+  readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
 }
 
@@ -38,4 +39,6 @@ export interface LocalMachine {
   readonly dials: () => Dials;
   readonly setAside: SetAsideData;
   readonly surveys: SurveyLoop;
+  /** Detaches the present mode from all ports. */
+  readonly release: () => void;
 }

@@ -14,14 +14,6 @@ import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import type { LocalMachine } from './local-machine.js';
 
-/** The reason for a start within a running process; both are null at the start of the process. */
-export interface StartContext {
-  /** For a standby that was activated: how to start in its empty directory. */
-  readonly activation: MemberPlan | null;
-  /** In words, how another member found out that the directory is an older copy of itself. */
-  readonly rolledBack: string | null;
-}
-
 export interface OpenedLog {
   readonly log: WalLevel;
   readonly plan: MemberPlan;
@@ -38,7 +30,7 @@ export async function resumeLog(
   { options, disk, logger, dials }: LocalMachine,
   log: WalLevel,
   rolledBack: string | null,
-  checkListed?: () => Promise<void>,
+  checkListed: () => Promise<void> | undefined,
 ): Promise<OpenedLog> {
   const last = await readKnownMembers(dataDirectoryOf(options.dataDir).member, disk);
   const own = { clusterId: formatId(log.identity.clusterId), founders: last?.founders ?? {} };
@@ -51,7 +43,7 @@ export async function resumeLog(
   };
   const plan = await planRestart(askOwnCluster, options, log.identity, last?.members);
   const unlisted = isUnlisted(log.identity, reports);
-  if (!unlisted) await checkListed?.();
+  if (!unlisted) await checkListed();
   const forgotten = rolledBack ?? findRollbackInReports(log.identity, reports);
   if (forgotten !== null) await markVoteLost(log, logger, forgotten);
   const known = last ?? contactsOf(plan);

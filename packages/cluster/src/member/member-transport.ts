@@ -23,13 +23,11 @@ const REFUSED_RETRY_MS = 1000;
 const OTHER_BOOTSTRAP =
   'a member with another store is refused: this cluster was bootstrapped or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
 
-export interface TransportHost {
+export interface TransportSettings {
   /** See `LocalMember`. */
   readonly requiresAuthentication: () => boolean;
   readonly observers?: Pick<WsTransportDeps, 'onRoundTrip' | 'onSnapshotEnded'>;
   readonly transportOptions?: WsTransportOptions;
-  /** Another member refused a stream for a permanent reason, which may not be in the log here yet. */
-  readonly onRejected: (why: MemberRejection) => void;
 }
 
 export interface TransportSource {
@@ -40,13 +38,15 @@ export interface TransportSource {
   readonly node: () => Pick<RaftNode, 'isLeader' | 'leader' | 'status'>;
   /** The index of the current configuration. */
   readonly configIndex: () => number;
+  /** Another member refused a stream for a permanent reason, which may not be in the log here yet. */
+  readonly onRejected: (why: MemberRejection) => void;
 }
 
 /** To be called before raft-node writes to the log: handshakes contain its last index and term at its opening. */
 export function openMemberTransport(
   { logger, dials, options: { electionTimeoutMs } }: LocalMachine,
-  { requiresAuthentication, observers, transportOptions, onRejected }: TransportHost,
-  { log, plan, state, node, configIndex }: TransportSource,
+  { requiresAuthentication, observers, transportOptions }: TransportSettings,
+  { log, plan, state, node, configIndex, onRejected }: TransportSource,
 ): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly bootstrap: BootstrapIdentity } {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
   const { connect, lookup, tls } = dials().peer;

@@ -1,4 +1,4 @@
-/** Starts a member on its open log and state: the last identity check, then transport and node. */
+/** Starts the transport and the node of a member, on its open log and state. */
 
 import { RaftNode, type RaftNodeOptions, type StateMachine } from '@understudy/raft-node';
 import type { WsTransport } from '@understudy/transport-ws';
@@ -8,7 +8,6 @@ import { dataDirectoryOf } from '../directory/data-directory.js';
 import { KnownMembersFile } from '../directory/known-members.js';
 import { readRecoveredClusters } from '../directory/recovered-clusters.js';
 import type { BootstrapIdentity } from '../peers/bootstrap-identity.js';
-import { explainStandBy } from '../peers/identity-messages.js';
 import { knownPeers } from '../peers/known-peers.js';
 import { encodeConfChangeContext } from '../records/conf-change-context.js';
 import { formatId } from '../records/member-id.js';
@@ -16,14 +15,13 @@ import type { Incarnation } from '../records/member-record.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { libraryLogger } from '../runtime/logger.js';
 import { refuseChange } from '../tables/conf-changes.js';
-import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
 import { clusterReport } from '../tables/member-state.js';
-import type { StartCheck } from './identity/start-check.js';
+import type { OwnAddress } from './identity/own-address.js';
 import type { LocalMachine } from './local-machine.js';
 import type { AnyNode } from './local-member.js';
-import { closeLog, type OpenedLog } from './member-log.js';
-import { openMemberTransport, type TransportHost } from './member-transport.js';
+import type { OpenedLog } from './member-log.js';
+import { openMemberTransport, type TransportSettings, type TransportSource } from './member-transport.js';
 import { MembershipWatch } from './membership-watch.js';
 
 export interface ClusterMember<State extends MemberState = MemberState, Node extends AnyNode = AnyNode> {
@@ -46,58 +44,46 @@ export interface ClusterMember<State extends MemberState = MemberState, Node ext
   meet(contacts: MemberPlan['contacts']): void;
   /** Also dials these members at these URLs, until the next call. */
   foundAt(urls: ReadonlyMap<number, string>): void;
+  /** `handler` answers calls that other members send to the leader. They fail until it is set. */
+  setPeerCallHandler(handler: PeerCallHandler): void;
 }
 
-/** What a machine is if it does not start as a member. */
-export type NoMember =
-  /** There is no log, and this machine is not a member. `cluster` is null if no cluster answers yet. */
-  | { readonly kind: 'standby'; readonly cluster: ClusterReport | null }
-  /** There is no log, and this machine has to wait for others before a cluster is bootstrapped. */
-  | { readonly kind: 'wait' }
-  /** Both its own state and another member say that it was removed; or, with `reason`, it runs on a copy. */
-  | {
-      readonly kind: 'removed';
-      readonly cluster: ClusterReport | null;
-      readonly memberId: number;
-      readonly reason?: string | undefined;
-    };
+type PeerCallHandler = (body: Uint8Array, from: number) => Promise<Uint8Array>;
 
-export interface MemberHost extends TransportHost {
-  readonly nodeOptions: Omit<RaftNodeOptions, 'id' | 'bootstrap' | 'validateConfChange'>;
+export type HostState = MemberState & StateMachine<unknown, unknown>;
+
+export interface NodeSettings extends TransportSettings {
+  readonly nodeOptions: Omit<RaftNodeOptions, 'id' | 'bootstrap' | 'validateConfChange' | 'onPeerCall'>;
 }
 
-interface MemberStorage<State> extends OpenedLog {
+interface MemberParts<State> extends OpenedLog, Pick<TransportSource, 'onRejected'> {
   readonly state: State;
-  readonly check: StartCheck;
+  readonly address: OwnAddress;
 }
 
 /** Takes over log and state, unless it rejects. */
-export async function startMember<State extends MemberState & StateMachine<Result, Local>, Result, Local>(
+export async function startMember<State extends HostState>(
   machine: LocalMachine,
-  host: MemberHost,
-  storage: MemberStorage<State>,
-): Promise<ClusterMember<State, RaftNode<Result, Local>> | NoMember> {
+  settings: NodeSettings,
+  parts: MemberParts<State>,
+): Promise<ClusterMember<State>> {
   const { logger, disk, options } = machine;
-  const { log, plan, state, check } = storage;
-  const removal = await findRemoval(storage);
-  if (removal !== null) {
-    await state.close();
-    await closeLog(log);
-    return removal;
-  }
+  const { log, plan, state, address } = parts;
   const { memberId: id, clusterId, formerClusterId, directoryId } = log.identity;
   const folder = dataDirectoryOf(options.dataDir).member;
   const recoveredClusterIds = formerClusterId === 0 ? [] : await readRecoveredClusters(folder, disk);
-  const { transport, incarnation, bootstrap } = openMemberTransport(machine, host, {
-    ...storage,
+  const { transport, incarnation, bootstrap } = openMemberTransport(machine, settings, {
+    ...parts,
     node: () => node,
     configIndex: () => membership.configIndex,
   });
-  const node: RaftNode<Result, Local> = await RaftNode.start(
+  let answerPeer: PeerCallHandler = () => Promise.reject(new Error('this member is still starting'));
+  const node: RaftNode = await RaftNode.start(
     { log, transport, stateMachine: state, logger: libraryLogger(logger) },
     {
-      ...host.nodeOptions,
+      ...settings.nodeOptions,
       id,
+      onPeerCall: (from, body) => answerPeer(body, from),
       // `SlowLeader` decides that, on several seconds of evidence.
       stalledLeaderHandover: false,
       ...(plan.bootstrap.length > 0 && { bootstrap: { members: bootstrapMembers(plan) } }),
@@ -110,7 +96,7 @@ export async function startMember<State extends MemberState & StateMachine<Resul
     disk,
   );
   const membership: MembershipWatch = new MembershipWatch(
-    { plan, node, state, knownFile, bootstrap, address: check.address },
+    { plan, node, state, knownFile, bootstrap, address },
     options.electionTimeoutMs,
   );
   return {
@@ -128,24 +114,10 @@ export async function startMember<State extends MemberState & StateMachine<Resul
     peerIds: () => knownPeers(plan, state).flatMap((peer) => (peer.id === id ? [] : peer.id)),
     meet: (contacts) => membership.meet(contacts),
     foundAt: (urls) => membership.foundAt(urls),
+    setPeerCallHandler: (handler) => {
+      answerPeer = handler;
+    },
   };
-}
-
-async function findRemoval({
-  log,
-  plan,
-  state,
-  check,
-  isUnlisted,
-}: MemberStorage<MemberState>): Promise<NoMember | null> {
-  const { memberId, clusterId } = log.identity;
-  // Unless another member confirms the removal, those that stay may still need this vote: see `MemberRejection`.
-  if (hasLeft(memberId, state) && isUnlisted) {
-    const report = clusterReport(clusterId, state, 0);
-    return { kind: 'removed', cluster: report && { ...report, founders: plan.founders ?? {} }, memberId };
-  }
-  const original = await check.beforeStart(log, state, plan);
-  return original ? { kind: 'removed', cluster: original.report, memberId, reason: explainStandBy(original) } : null;
 }
 
 function bootstrapMembers(plan: MemberPlan): { id: number; context: Uint8Array }[] {

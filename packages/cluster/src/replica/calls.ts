@@ -1,25 +1,23 @@
 /** Takes a user's call to where it is answered, in whatever role the machine has. */
 
 import { CallChannel } from '../channel/call-channel.js';
+import type { Machine } from '../machine/run-machine.js';
 import { memberReport } from '../member/start-member.js';
-import type { BootstrapMode } from '../modes/bootstrap-mode.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { ClusterError, invalidArgument } from '../runtime/errors.js';
 import { encodeEntry, USER_COMMAND } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
 import type { LeaderRequest } from './leader-requests.js';
-import type { ReplicaMember, ReplicaRequest } from './member-mode.js';
-import { MAX_COMMAND_BYTES } from './open-member.js';
 import type { ReplicaConfig } from './options.js';
 import type { CallOptions } from './replica.js';
+import { MAX_COMMAND_BYTES, type ReplicaMember, type ReplicaRequest } from './replica-member.js';
 import { type RetriedCall, runCall } from './retried-call.js';
-import type { ReplicaStandby } from './standby-mode.js';
 
 /** These may be sent again even if their outcome is unknown. */
 const IDEMPOTENT: readonly ReplicaRequest['kind'][] = ['list', 'explain', 'promote', 'leave'];
 
 export interface CallsDeps<State extends ReplicaState> extends Pick<RetriedCall<unknown>, 'endError'> {
-  readonly mode: () => ReplicaMember<State> | ReplicaStandby | BootstrapMode | null;
+  readonly mode: () => Machine<ReplicaMember<State>>['mode'];
   readonly waitsFor: () => string | null;
 }
 

@@ -20,6 +20,7 @@ export type LeaderRequest =
   | { readonly kind: 'set-policy'; readonly settings: PolicySettings }
   | { readonly kind: 'leave'; readonly id: number; readonly withinMs: number };
 
+/** The caller has confirmed that this member leads. */
 export async function answerAsLeader(
   member: LocalMember,
   automation: Automation,
@@ -27,7 +28,6 @@ export async function answerAsLeader(
   limit: TimeLimit,
 ): Promise<unknown> {
   const { executor, commands, changes, departures, policy } = automation;
-  await confirmLeadership(member, limit);
   switch (request.kind) {
     case 'list':
       return listMachines(executor.view());
@@ -53,13 +53,6 @@ export async function answerAsLeader(
     default:
       throw new ClusterError('refused', 'the release of the leader does not know this request');
   }
-}
-
-/** A leader that was paused or cut off must not answer from its own memory. */
-async function confirmLeadership({ node }: LocalMember, limit: TimeLimit): Promise<void> {
-  const { term } = node;
-  if (node.isLeader) await node.readBarrier(limit);
-  if (!node.isLeader || node.term !== term) throw new ClusterError('unavailable', 'the leader is changing');
 }
 
 function idAt({ state }: LocalMember, url: string): number {

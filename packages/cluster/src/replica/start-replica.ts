@@ -1,20 +1,13 @@
-/** Connects a replica's port, its modes and its calls. */
+/** Connects a replica's port, its machine and its calls. */
 
 import type { PolicySettings } from '@understudy/membership';
 import { toClusterError } from '../channel/to-cluster-error.js';
-import { SetAsideData } from '../identity/set-aside-data.js';
-import { SurveyLoop } from '../identity/survey-loop.js';
 import { definedSettings } from '../ladder/current-policy.js';
-import { type BootstrapHost, waitToBootstrap } from '../modes/bootstrap-mode.js';
-import { ModeLoop } from '../modes/mode-loop.js';
-import { unregister } from '../modes/standby.js';
-import { DEFAULT_ADVICE } from '../runtime/advice.js';
+import { type Machine, runMachine } from '../machine/run-machine.js';
+import type { StandbyMode } from '../machine/standby-mode.js';
 import { ClusterError } from '../runtime/errors.js';
 import type { ReplicaState } from '../state/contracts.js';
 import { Calls } from './calls.js';
-import { newDecider } from './decide-start.js';
-import type { ReplicaMachine, ReplicaMember } from './member-mode.js';
-import { openReplicaMember } from './open-member.js';
 import {
   checkedUrl,
   MAX_INTEGER,
@@ -25,8 +18,9 @@ import {
   SYSTEM_ENVIRONMENT,
 } from './options.js';
 import type { CallOptions, Explanation, Members, Replica, ReplicaStatus } from './replica.js';
+import { replicaHost } from './replica-host.js';
+import type { ReplicaDeps, ReplicaMember } from './replica-member.js';
 import { ReplicaPort } from './replica-port.js';
-import { openReplicaStandby, type ReplicaStandby } from './standby-mode.js';
 
 const LEAVE_TIMEOUT_MS = 60_000;
 
@@ -43,9 +37,15 @@ export async function startReplicaOn<State extends ReplicaState>(
   environment: ReplicaEnvironment,
   options: ReplicaOptions<State>,
 ): Promise<Replica<State>> {
-  const replica = new RunningReplica(resolveOptions(options, environment));
-  await replica.start();
-  return replica;
+  const config = resolveOptions(options, environment);
+  const port = new ReplicaPort(config);
+  try {
+    await port.listen();
+    return await RunningReplica.start(port, config);
+  } catch (error) {
+    port.close();
+    throw toClusterError(error);
+  }
 }
 
 class RunningReplica<State extends ReplicaState> implements Replica<State> {
@@ -57,59 +57,44 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
     promote: (url, options) => this.#change('promote', url, options),
     remove: (url, options) => this.#change('remove', url, options),
   };
-  readonly #machine: ReplicaMachine<State>;
-  readonly #loop: ModeLoop<ReplicaMember<State>, ReplicaStandby>;
+  readonly #config: ReplicaConfig;
+  readonly #machine: Machine<ReplicaMember<State>>;
   readonly #calls: Calls<State>;
-  #bootstrapWaitsFor = 'asking the peers whether there is a cluster';
   #endError: ClusterError | null = null;
 
-  constructor(config: ReplicaConfig<State>) {
-    const machine = replicaMachine(config);
+  static async start<State extends ReplicaState>(
+    port: ReplicaPort,
+    config: ReplicaConfig<State>,
+  ): Promise<Replica<State>> {
+    const replica = new RunningReplica(port, config);
+    await replica.#machine.started;
+    return replica;
+  }
+
+  private constructor(port: ReplicaPort, config: ReplicaConfig<State>) {
     this.url = config.url;
-    this.#machine = machine;
-    const bootstrap: BootstrapHost = {
-      newDecider: (disk) => newDecider(config, disk),
-      intervalMs: 2 * config.heartbeatIntervalMs,
-      onWait: (reason) => {
-        this.#bootstrapWaitsFor = reason;
-      },
-    };
-    const onLeaderChange = (): void => void this.#calls.disconnect();
-    this.#loop = new ModeLoop<ReplicaMember<State>, ReplicaStandby>(machine, {
-      openMember: (context) => openReplicaMember(machine, context),
-      openStandby: (cluster) => openReplicaStandby(machine, cluster, onLeaderChange),
-      onBegin: (mode) => {
-        if (mode.kind === 'peer') mode.member.node.on('leader-change', onLeaderChange);
-      },
-      openBootstrap: () => waitToBootstrap(machine, bootstrap),
-    });
+    this.#config = config;
     this.#calls = new Calls(
-      { mode: () => this.#loop.mode, waitsFor: () => this.status().waitsFor, endError: () => this.#endError },
+      { mode: () => this.#machine.mode, waitsFor: () => this.status().waitsFor, endError: () => this.#endError },
       config,
     );
-    this.ended = this.#loop.ended.then((end) => {
-      this.#close();
+    const deps: ReplicaDeps = { port, askLeader: (request, timeoutMs) => this.#calls.ask(request, { timeoutMs }) };
+    this.#machine = runMachine(replicaHost(deps, config, () => void this.#calls.disconnect()));
+    this.ended = this.#machine.ended.then((end) => {
+      void this.#calls.disconnect();
+      port.close();
       this.#endError =
         end.kind === 'failed' ? toClusterError(end.error) : new ClusterError('stopped', 'this replica has stopped');
       if (end.kind === 'failed') throw this.#endError;
     });
   }
 
-  async start(): Promise<void> {
-    try {
-      await this.#machine.endpoint.listen();
-      await this.#loop.start();
-    } catch (error) {
-      this.#close();
-      throw toClusterError(error);
-    }
-  }
-
   status(): ReplicaStatus {
-    const { mode } = this.#loop;
-    if (mode !== null && mode.kind !== 'bootstrap') return mode.status();
-    const waitsFor =
-      mode === null ? (this.#endError?.message ?? 'this machine is changing its role') : this.#bootstrapWaitsFor;
+    const { mode } = this.#machine;
+    if (mode?.kind === 'peer') return mode.status();
+    if (mode?.kind === 'standby')
+      return { role: 'standby', isLeader: false, waitsFor: whyUnregistered(mode, this.#config), logEnd: null };
+    const waitsFor = mode?.waitsFor ?? this.#endError?.message ?? 'this machine is changing its role';
     return { role: null, isLeader: false, waitsFor, logEnd: null };
   }
 
@@ -138,20 +123,19 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
 
   async leave(options?: CallOptions): Promise<void> {
     try {
-      await this.#calls.retry({ ...options, timeoutMs: options?.timeoutMs ?? LEAVE_TIMEOUT_MS }, true, (leftMs) =>
-        this.#askToLeave(leftMs),
-      );
+      const timeoutMs = options?.timeoutMs ?? LEAVE_TIMEOUT_MS;
+      await this.#calls.retry({ ...options, timeoutMs }, false, () => this.#leave(timeoutMs, options?.signal));
     } catch (error) {
-      // A member's loop ends by itself, once another member has confirmed the removal.
-      if (this.#endError === null || (await this.#loop.ended).kind !== 'left') throw error;
+      // The machine may have left before this call.
+      if (this.#endError === null || (await this.#machine.ended).kind !== 'left') throw error;
     }
     await this.stop();
   }
 
   async stop(): Promise<void> {
     this.#endError ??= new ClusterError('stopped', 'this replica is stopping');
-    this.#loop.stop();
-    await this.#loop.ended;
+    this.#machine.stop();
+    await this.#machine.ended;
     await this.#calls.disconnect();
   }
 
@@ -160,52 +144,30 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
   }
 
   /** Resolves if the machine is not a member, and may stop. */
-  async #askToLeave(leftMs: number): Promise<void> {
-    const { mode } = this.#loop;
-    if (mode?.kind === 'bootstrap' || (mode?.kind === 'standby' && (await unregister(mode, leftMs)))) return;
-    const waitsFor =
-      mode?.kind === 'peer' && mode.isServing
-        ? await this.#calls.ask<string | null>(
-            { kind: 'leave', id: mode.memberId, withinMs: leftMs },
-            { timeoutMs: leftMs },
-          )
-        : null;
-    throw new ClusterError('unavailable', `this machine has not left: ${waitsFor ?? this.status().waitsFor}`, {
-      outcome: 'unknown',
-    });
+  async #leave(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const result = await this.#machine.leave({ timeoutMs, whyGiveUp: () => (signal?.aborted ? 'aborted' : null) });
+    if (result.kind === 'left') return;
+    if (result.kind === 'leave-refused' || result.kind === 'last-voter')
+      throw new ClusterError('refused', result.reason);
+    const details = { outcome: 'unknown' } as const;
+    if (result.kind === 'ended')
+      throw new ClusterError(
+        this.#endError?.code ?? 'stopped',
+        'this replica has ended before it could leave',
+        details,
+      );
+    throw new ClusterError('unavailable', `this machine has not left: ${result.reason}`, details);
   }
 
   async #change(kind: 'add-learner' | 'promote' | 'remove', url: string, options?: CallOptions): Promise<void> {
     await this.#calls.ask({ kind, url: checkedUrl('url', url) }, options);
   }
-
-  #close(): void {
-    void this.#calls.disconnect();
-    this.#machine.surveys.stop();
-    this.#machine.endpoint.close();
-  }
 }
 
-function replicaMachine<State extends ReplicaState>(config: ReplicaConfig<State>): ReplicaMachine<State> {
-  const { dataDir, url, peers, logger, disk, dial, electionTimeoutMs } = config;
-  const namedUrls = peers.filter((peer) => peer !== url);
-  return {
-    config,
-    logger,
-    disk,
-    endpoint: new ReplicaPort(config),
-    dials: () => ({ peer: dial, client: dial }),
-    setAside: new SetAsideData(dataDir, disk),
-    surveys: new SurveyLoop((err) => logger.error({ err }, 'could not check the other machines')),
-    options: {
-      dataDir,
-      electionTimeoutMs,
-      namedUrls,
-      restartUrls: namedUrls,
-      peerUrls: [url],
-      mayJoin: true,
-      hasDynamicAddresses: false,
-      advice: DEFAULT_ADVICE,
-    },
-  };
+function whyUnregistered({ loop }: StandbyMode, { url, peers }: ReplicaConfig): string | null {
+  if (loop.registered) return null;
+  const reason = loop.waitsFor ?? 'this standby is not registered with a leader';
+  return loop.cluster !== null || peers.includes(url)
+    ? reason
+    : `${reason}. This machine bootstraps no cluster, since its url is not in peers`;
 }

@@ -27,7 +27,7 @@ const OPERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a copy becomes a standby of its original, which its flags do not name',
     edits: [
       firstRows("['same', [], ['connect']]", "['fork', ['logUnread'], ['defer']]", "['original', [], ['stand-by']]"),
-      { file: 'packages/cluster/src/modes/standby.ts', find: 'lastUrls.length === 0 ||', replace: 'true ||' },
+      { file: 'packages/cluster/src/machine/standby-mode.ts', find: 'lastUrls.length === 0 ||', replace: 'true ||' },
     ],
   },
   {

@@ -4,7 +4,7 @@
  * `--new-member=voter` it votes at once, as in etcd.
  */
 import { once } from 'node:events';
-import { type MemberCommands, RefusedChange } from '@understudy/cluster/internal';
+import { Leadership, type MemberCommands, RefusedChange } from '@understudy/cluster/internal';
 import { canonicalUrl } from '@understudy/data-dir';
 import type { RefusalReason } from '@understudy/membership';
 import {
@@ -21,7 +21,6 @@ import {
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { isLearner } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
-import { Leadership } from '../../member/leadership.js';
 import type { Member } from '../../member/member.js';
 
 interface MembersAnswer {

@@ -1,10 +1,10 @@
 /** understudy.v1.Departure: a member hands over its vote and goes. */
 
 import type { Departures } from '@understudy/cluster/internal';
+import { Leadership } from '@understudy/cluster/internal';
 import { DepartureService, type LeaveRequest, type LeaveResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
-import { Leadership } from '../../member/leadership.js';
 import type { Member } from '../../member/member.js';
 import { inOurWords, invalid } from './ladder-service.js';
 

@@ -3,7 +3,7 @@
  * etcd's codes and our own texts, which name the reason.
  */
 
-import { RefusedChange, type Registrar } from '@understudy/cluster/internal';
+import { Leadership, RefusedChange, type Registrar } from '@understudy/cluster/internal';
 import {
   type ClusterView,
   failureTolerance,
@@ -31,7 +31,6 @@ import {
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { MemberPromotion, MemberTriggers } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
-import { Leadership } from '../../member/leadership.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
 import { followSuccessors } from '../successors.js';
@@ -65,7 +64,7 @@ export function addLadderService(
     handler: (request: I, call: Call) => Promise<O>,
     idempotent = false,
   ): void => {
-    const confirmed = leadership.before((request: I, call) => inOurWords(() => handler(request, call)));
+    const confirmed = leadership.before((request: I, call: Call) => inOurWords(() => handler(request, call)));
     table.add(method, leader.add(method, confirmed, { idempotent }));
   };
   add(methods.clusterStatus, async () => service.status(), true);

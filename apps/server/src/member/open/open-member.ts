@@ -1,20 +1,22 @@
-/** Opens a member: data directory, log, state, transport and node. */
+/** The server's storage for one start of a member: how it opens its log and its state, and the limits of its node. */
 
 import {
   type ClusterMember,
-  closeLog,
+  findCluster,
   type MemberHost,
+  type MemberMode,
+  type MemberStart,
   memberReport,
-  type NoMember,
-  type OpenedLog,
-  type OwnAddress,
-  StartCheck,
-  type StartContext,
-  startMember,
-  type TransportHost,
 } from '@understudy/cluster/internal';
-import { Ballast, type DataDirectory, explainDiskFull, openDataDirectory, openState } from '@understudy/data-dir';
-import type { RaftNode } from '@understudy/raft-node';
+import {
+  Ballast,
+  ConfigError,
+  dataDirectoryOf,
+  explainDiskFull,
+  openExistingLog,
+  openState,
+} from '@understudy/data-dir';
+import type { RaftNode, RaftNodeOptions } from '@understudy/raft-node';
 import { closeWith, pathOf, rawHttpResponse } from '@understudy/rpc-server';
 import {
   type ApplyResult,
@@ -25,6 +27,10 @@ import {
   StateDirectory,
 } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
+import type { WalLevel, WalLevelDeps, WalLevelOptions } from '@understudy/wal-level';
+import { bootstrapFromBackup } from '../../bootstrap/sources/backup.js';
+import { otherUrls } from '../../bootstrap/sources/flags.js';
+import { refuseMarked } from '../../bootstrap/wiped-mark.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
 import type { PeerBackend, PeerPort } from '../../peers/peer-port.js';
@@ -36,20 +42,15 @@ import { versionReport } from '../../version.js';
 import { clusterVersion } from '../cluster-version.js';
 import { forceByFlag } from './force-by-flag.js';
 import { logBounds } from './log-bounds.js';
-import { openMemberLog, type ServerMachine } from './open-member-log.js';
 import { checkRestoredAlone } from './restored-alone.js';
 
-export interface OpenMemberDeps extends Pick<TransportHost, 'onRejected'> {
-  readonly machine: ServerMachine;
+interface StorageDeps {
   readonly logger: Logger;
   readonly peerPort: PeerPort;
   readonly environment: Environment;
 }
 
-/** The outcome of opening. */
-export type StartedMember =
-  | { readonly kind: 'member'; readonly member: OpenMember; readonly address: OwnAddress }
-  | NoMember;
+type MemberNode = RaftNode<ApplyResult, object>;
 
 export interface OpenMember extends ClusterMember<ReplicatedState, MemberNode> {
   readonly disk: DiskTimings;
@@ -60,13 +61,17 @@ export interface OpenMember extends ClusterMember<ReplicatedState, MemberNode> {
   readonly states: StateDirectory;
   /** Why this start could not use the state on disk; null if it could. */
   readonly damageAtStart: string | null;
-  /** `handler` answers calls that other members send to the leader. They fail until it is set. */
-  setPeerCallHandler(handler: PeerCallHandler): void;
   /** @deprecated The server opens the peer port itself. This opens it again, with another handler for standbys. */
   setStandbyHandler(handler: PeerBackend['onUpgrade']): void;
 }
 
-type PeerCallHandler = (body: Uint8Array) => Promise<Uint8Array>;
+/** The end of the log that is kept in memory for followers that lag: about 5,000 small entries. */
+const LOG_TAIL_BYTES = 2 * 1024 * 1024;
+/**
+ * Older entries that were read for a peer that catches up. In a larger cache they outlive V8's young generation, and all
+ * that the peer is sent stays in memory until a full collection.
+ */
+const LOG_READ_CACHE_BYTES = 2 * 1024 * 1024;
 
 /** A peer that restarts with its app is reported as unreachable only after this time. */
 const APP_RESTART_MS = 60_000;
@@ -88,110 +93,111 @@ const FLUSH_BYTES = 2 * 1024 * 1024;
 /** A proposal may be larger than its request by half: for the structure of a transaction, and headers. */
 const PROPOSAL_HEADROOM = 1.5;
 
-export async function openMember(deps: OpenMemberDeps, config: Config, context: StartContext): Promise<StartedMember> {
-  const directory = await openDataDirectory(config.dataDir, deps.environment.disk);
-  if (config.forceNewCluster) await forceByFlag(config, deps.logger);
-  const check = await StartCheck.begin(deps.machine);
-  const disk = new DiskTimings();
-  const ballast = new Ballast(config.dataDir, config.ballastBytes, deps.logger, deps.environment.disk);
-  try {
-    return await openParts(deps, config, context, { directory, disk, ballast, check });
-  } catch (error) {
-    await ballast.stop();
-    throw await explainDiskFull(error, config.dataDir, ballast);
-  }
-}
-
-type MemberNode = RaftNode<ApplyResult, object>;
-
-type Storage = Pick<MemberParts, 'directory' | 'disk' | 'ballast' | 'check'>;
-
-async function openParts(
-  deps: OpenMemberDeps,
+export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
+  deps: StorageDeps,
   config: Config,
-  context: StartContext,
-  storage: Storage,
-): Promise<StartedMember> {
-  const { directory, disk } = storage;
-  const opened = await openMemberLog(directory, disk, config, deps.machine, context);
-  if ('kind' in opened) return opened;
-  const { log, known } = opened;
-  try {
-    const onFlush = (durationMs: number): void => disk.stateFlushed(durationMs);
-    const states = await StateDirectory.open(directory.state, deps.environment.disk);
-    let damageAtStart: string | null = null;
-    const place = {
-      directory,
-      states,
-      selfRepair: { scrubIntervalMs: config.scrubIntervalMs },
-      omitDamagedValues: true,
-      onDamage: (damage: string) => {
-        damageAtStart = damage;
-      },
-      disk: deps.environment.disk,
-      onFlush,
-      logger: deps.logger,
-      indexedRecords: INDEXED_RECORDS,
-      now: () => performance.now(),
-      maxCacheBytes: Math.min(
-        MAX_CACHE_BYTES,
-        Math.floor((deps.environment.memoryLimit?.totalBytes ?? 0) * CACHE_SHARE),
-      ),
-    };
-    const state = await openState(place, config, { log, known });
-    try {
-      checkRestoredAlone({ log, state }, config, deps.logger);
-      return await startNode(deps, config, { ...opened, state, states, damageAtStart, ...storage });
-    } catch (error) {
-      await state.close();
-      throw error;
-    }
-  } catch (error) {
-    await closeLog(log);
-    throw error;
-  }
-}
-
-interface MemberParts extends OpenedLog, Pick<OpenMember, 'state' | 'states' | 'damageAtStart' | 'disk' | 'ballast'> {
-  readonly directory: DataDirectory;
-  readonly check: StartCheck;
-}
-
-async function startNode(deps: OpenMemberDeps, config: Config, parts: MemberParts): Promise<StartedMember> {
-  const { machine, environment, peerPort, onRejected } = deps;
-  const { state, states, damageAtStart, disk, ballast } = parts;
-  const files = { disk: environment.disk, folder: parts.directory.member };
+  serve: (start: MemberStart<OpenMember>) => Mode,
+): Promise<MemberHost<Mode>> {
+  const { logger, environment, peerPort } = deps;
+  const { disk } = environment;
+  const { dataDir } = config;
+  if (config.forceNewCluster) await forceByFlag(config, logger);
+  const directory = dataDirectoryOf(dataDir);
+  const files = { disk, folder: directory.member };
+  const timings = new DiskTimings();
   const peerTimings = new PeerTimings();
-  let answerPeerCall: PeerCallHandler = () => Promise.reject(new Error('this member is still starting'));
-  const host: MemberHost = {
-    onRejected,
-    requiresAuthentication: () => state.mvcc.auth.enabled || config.clusterSecret !== null,
-    observers: {
-      onRoundTrip: (peer, durationMs) => peerTimings.roundTrip(peer, durationMs),
-      onSnapshotEnded: (ended) => peerTimings.snapshotEnded(ended),
+  const ballast = new Ballast(dataDir, config.ballastBytes, logger, disk);
+  let states: StateDirectory;
+  let damageAtStart: string | null = null;
+  return {
+    logOptions: logOptions(config),
+    onLogSync: (durationMs, bytes) => timings.walSynced(durationMs, bytes),
+    restore: (plan) => bootstrapFromBackup(deps, config, plan),
+    openLog: (wal) => openLog(deps, config, wal),
+    checkIds: (ids) => refuseMarked(dataDir, ids, disk),
+    openState: async (opened) => {
+      states = await StateDirectory.open(directory.state, disk);
+      const onFlush = (durationMs: number): void => timings.stateFlushed(durationMs);
+      const onDamage = (damage: string): void => {
+        damageAtStart = damage;
+      };
+      const place = { ...stateLimits(environment, config), directory, states, disk, logger, onFlush, onDamage };
+      const state = await openState(place, config, opened);
+      try {
+        checkRestoredAlone({ ...opened, state }, config, logger);
+        return state;
+      } catch (error) {
+        await state.close();
+        throw error;
+      }
     },
-    transportOptions: environment.isUnattended ? { faultAfterMs: APP_RESTART_MS } : {},
-    nodeOptions: { ...nodeOptions(config, files), onPeerCall: (_from, body) => answerPeerCall(body) },
-  };
-  const started = await startMember<ReplicatedState, ApplyResult, object>(machine, host, parts);
-  if ('kind' in started) return started;
-  const member: OpenMember = {
-    ...started,
-    disk,
-    peerTimings,
-    ballast,
-    files,
-    states,
-    damageAtStart,
-    setPeerCallHandler: (handler) => {
-      answerPeerCall = handler;
+    nodeSettings: (state) => ({
+      requiresAuthentication: () => state.mvcc.auth.enabled || config.clusterSecret !== null,
+      observers: {
+        onRoundTrip: (peer, durationMs) => peerTimings.roundTrip(peer, durationMs),
+        onSnapshotEnded: (ended) => peerTimings.snapshotEnded(ended),
+      },
+      transportOptions: environment.isUnattended ? { faultAfterMs: APP_RESTART_MS } : {},
+      nodeOptions: nodeOptions(config, files),
+    }),
+    serve: (start) => {
+      const member: OpenMember = {
+        ...start.member,
+        disk: timings,
+        peerTimings,
+        ballast,
+        files,
+        states,
+        damageAtStart,
+        setStandbyHandler: (handler) => peerPort.open(peerBackend(member, handler)),
+      };
+      return serve({ ...start, member });
     },
-    setStandbyHandler: (handler) => peerPort.open(peerBackend(member, handler)),
+    explain: (error) => explainDiskFull(explainLog(error, config), dataDir, ballast),
   };
-  return { kind: 'member', member, address: parts.check.address };
 }
 
-function nodeOptions(config: Config, { disk, folder }: OpenMember['files']): MemberHost['nodeOptions'] {
+function logOptions({ walEngine, walParanoid }: Config): WalLevelOptions {
+  return { engine: walEngine, paranoid: walParanoid, tailBytes: LOG_TAIL_BYTES, readCacheBytes: LOG_READ_CACHE_BYTES };
+}
+
+async function openLog({ logger, peerPort }: StorageDeps, config: Config, wal: WalLevelDeps): Promise<WalLevel> {
+  const ask = (): Promise<ClusterReport[]> => findCluster(otherUrls(config), peerPort.dial);
+  const memberDirectory = dataDirectoryOf(config.dataDir).member;
+  const options = logOptions(config);
+  const log = await openExistingLog({ wal, memberDirectory, logger, ask }, config, options);
+  if (log.engine !== options.engine) {
+    logger.info(
+      { engine: log.engine, flag: options.engine },
+      `the log keeps its engine, since --wal-engine is for a new data directory; to change it, stop this member and run "understudyctl wal convert --to ${options.engine}" on the directory`,
+    );
+  }
+  return log;
+}
+
+function explainLog(error: unknown, config: Config): unknown {
+  if (error instanceof ConfigError || (error as Error).name !== 'WalError') return error;
+  const { code, message } = error as { code: string; message: string };
+  if (code === 'full') return error;
+  if (code === 'locked')
+    return ConfigError.forFlag('data-dir', `${config.dataDir} is in use: ${message}`, { code: 'in-use' });
+  return ConfigError.forFlag('data-dir', `${config.dataDir} cannot be used (${code}): ${message}`);
+}
+
+function stateLimits(
+  { memoryLimit }: Environment,
+  { scrubIntervalMs }: Config,
+): Partial<Parameters<typeof openState>[0]> {
+  return {
+    selfRepair: { scrubIntervalMs },
+    omitDamagedValues: true,
+    indexedRecords: INDEXED_RECORDS,
+    now: () => performance.now(),
+    maxCacheBytes: Math.min(MAX_CACHE_BYTES, Math.floor((memoryLimit?.totalBytes ?? 0) * CACHE_SHARE)),
+  };
+}
+
+function nodeOptions(config: Config, { disk, folder }: OpenMember['files']): Omit<RaftNodeOptions, 'id'> {
   return {
     heartbeatIntervalMs: config.heartbeatIntervalMs,
     electionTimeoutMs: config.electionTimeoutMs,

@@ -5,11 +5,12 @@ import {
   knownPeers as peersOf,
   type ReplicaSet,
   type StandbyRegistry,
+  startAutomation,
 } from '@understudy/cluster/internal';
 import { type ConfChange, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { PeerAddress } from '@understudy/raft-node';
 import { applyChange as applyToTables, type KnownMembership, type Tables } from '@understudy/state-machine';
-import { assembleLadder, type Ladder } from '../../ladder/ladder.js';
+import { type Ladder, ladderOf } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
 import type { LadderMetrics } from '../../telemetry/ladder-metrics.js';
 
@@ -33,5 +34,8 @@ export function openLadder(
   metrics: LadderMetrics,
   replicaSet?: ReplicaSet,
 ): Ladder {
-  return assembleLadder({ member, policy: new CurrentPolicy(member), standbys, metrics, replicaSet });
+  return ladderOf(
+    member,
+    startAutomation({ member, policy: new CurrentPolicy(member), standbys, metrics, replicaSet }),
+  );
 }

@@ -3,47 +3,50 @@
  * it answers nothing from its own memory until a quorum has confirmed it, after the request arrived. Dissertation,
  * section 6.4.
  */
-import { etcdErrors, RpcError } from '@understudy/protocol';
-import type { Call } from '@understudy/rpc-server';
-import type { Member } from './member.js';
 
-const NO_CALL: Call = { raw: null, timeoutMs: undefined };
+import { RaftNodeError } from '@understudy/raft-node';
+import type { LocalMember, TimeLimit } from './local-member.js';
+
+interface Leader extends Pick<LocalMember, 'node' | 'convertError'> {
+  readBarrier(limit: TimeLimit): Promise<unknown>;
+}
 
 export class Leadership {
-  readonly #member: Member;
+  readonly #member: Leader;
   /** The round that has not begun: only that may be joined. */
-  #next: Promise<void> | null = null;
+  #next: Promise<unknown> | null = null;
   /** The end of the newest round; never rejects. */
-  #last: Promise<void> = Promise.resolve();
+  #last: Promise<unknown> = Promise.resolve();
 
-  constructor(member: Member) {
+  constructor(member: Leader) {
     this.#member = member;
   }
 
   /**
    * After it, no other member had been elected at the time of the call, and the state has everything that was
-   * acknowledged before. Any number of callers share one round. Throws RpcError.
+   * acknowledged before. Any number of callers without a `limit` of their own share one round.
    */
-  async confirm(): Promise<void> {
+  async confirm(limit?: TimeLimit): Promise<void> {
     const { node } = this.#member;
     const { term } = node;
-    await (this.#next ?? this.#queueRound());
+    await (limit ? this.#member.readBarrier(limit) : (this.#next ?? this.#queueRound()));
     // A follower passes the barrier too: its leader answers.
-    if (!node.isLeader || node.term !== term) throw RpcError.from(etcdErrors.notLeader);
+    if (!node.isLeader || node.term !== term)
+      throw this.#member.convertError(new RaftNodeError('not-leader', 'the leader is changing'));
   }
 
   /** The handler, which runs after a confirmation. */
-  before<I, O>(handler: (request: I, call: Call) => Promise<O>): (request: I, call: Call) => Promise<O> {
+  before<I, Call, O>(handler: (request: I, call: Call) => Promise<O>): (request: I, call: Call) => Promise<O> {
     return async (request, call) => {
       await this.confirm();
       return handler(request, call);
     };
   }
 
-  #queueRound(): Promise<void> {
+  #queueRound(): Promise<unknown> {
     const round = this.#last.then(() => {
       this.#next = null;
-      return this.#member.readBarrier(NO_CALL);
+      return this.#member.readBarrier({ timeoutMs: undefined });
     });
     this.#next = round;
     this.#last = round.catch(() => undefined);

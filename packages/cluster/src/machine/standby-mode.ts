@@ -1,6 +1,5 @@
 /** A machine as a standby: it has no log, and follows its cluster until a committed configuration makes it a member. */
 
-import { withTimeout } from '@understudy/waiting';
 import { planJoin } from '../bootstrap/existing-cluster.js';
 import { formerMemberIds } from '../directory/data-directory.js';
 import { newStandbyInfo, readStandbyInfo, type StandbyInfo, writeStandbyInfo } from '../directory/standby-info.js';
@@ -8,6 +7,7 @@ import { lockStandby } from '../directory/standby-lock.js';
 import { readAddresses, writeAddresses } from '../identity/address-file.js';
 import { shareAddress } from '../identity/identity.js';
 import type { IdentityOptions, LocalMachine } from '../member/local-machine.js';
+import { standbyMemory } from '../peers/cluster-memory.js';
 import { standbyMoveRefusal } from '../peers/identity-messages.js';
 import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
@@ -17,34 +17,34 @@ import { type ConnectToMember, linkToLeader } from '../standby/registration-link
 import { StandbyLoop, type StandbyLoopDeps, type StandbyMachine } from '../standby/standby-loop.js';
 import type { Mode, ModeEnd } from './mode.js';
 
-export interface StandbyHost extends Pick<StandbyLoopDeps, 'advice' | 'onLeaderChange'> {
+export interface StandbySettings extends Pick<StandbyLoopDeps, 'advice' | 'onLeaderChange'> {
   /** What the machine reports about itself. */
   readonly description: Omit<StandbyMachine, 'formerIds'>;
   readonly connect: ConnectToMember;
-  /** Called when the loop has ended, before the wait for the disk to release the lock. */
-  readonly onEnd?: () => void;
 }
 
-export interface Standby {
+export interface StandbyMode extends Mode {
+  readonly kind: 'standby';
+  readonly memberId: 0;
   readonly loop: StandbyLoop;
-  /** Runs the loop, and then releases the peer port and the directory. To be called once. Never rejects. */
-  run(): Promise<ModeEnd>;
 }
 
 /** `cluster` is what a log or a probe has led to; null if nothing is known. Throws if the disk cannot be used. */
 export async function openStandby(
   machine: LocalMachine,
-  host: StandbyHost,
+  settings: StandbySettings,
   cluster: ClusterReport | null,
-): Promise<Standby> {
+): Promise<StandbyMode> {
   const { disk, options } = machine;
   const known = cluster ?? (await readStandbyInfo(options.dataDir, disk))?.cluster ?? null;
   const allowed = known && atThisAddress(known, (await readAddresses(options.dataDir, disk)).present, options);
   const unlock = await lockStandby(options.dataDir, disk);
   try {
-    const loop = await openLoop(machine, host, allowed);
+    const loop = await openLoop(machine, settings, allowed);
+    machine.endpoint.standBy(() => standbyMemory(loop.cluster));
     // If this fails, the lock is released when the process exits.
-    return { loop, run: () => run(machine, host, loop).finally(() => unlock().catch(() => undefined)) };
+    const ended = run(machine, loop).finally(() => unlock().catch(() => undefined));
+    return { kind: 'standby', memberId: 0, loop, joined: loop.joined, ended, stop: () => loop.stop() };
   } catch (error) {
     await unlock();
     throw error;
@@ -65,7 +65,7 @@ function atThisAddress(cluster: ClusterReport, lastUrls: readonly string[], opti
 
 async function openLoop(
   { disk, logger, dials, setAside, options }: LocalMachine,
-  { description, connect, ...deps }: StandbyHost,
+  { description, connect, ...deps }: StandbySettings,
   cluster: ClusterReport | null,
 ): Promise<StandbyLoop> {
   const { dataDir, peerUrls, hasDynamicAddresses } = options;
@@ -86,7 +86,7 @@ async function openLoop(
   return loop;
 }
 
-async function run({ logger, endpoint }: LocalMachine, host: StandbyHost, loop: StandbyLoop): Promise<ModeEnd> {
+async function run({ logger, release }: LocalMachine, loop: StandbyLoop): Promise<ModeEnd> {
   try {
     const activation = await loop.run();
     if (activation === null) return { kind: 'stopped' };
@@ -96,17 +96,6 @@ async function run({ logger, endpoint }: LocalMachine, host: StandbyHost, loop: 
   } catch (error) {
     return { kind: 'failed', error };
   } finally {
-    host.onEnd?.();
-    endpoint.release();
+    release();
   }
-}
-
-/** Unregisters a standby. Resolves with false if it was activated meanwhile, and has to leave as a member. */
-export async function unregister(
-  { loop, ended }: Pick<Standby & Mode, 'loop' | 'ended'>,
-  timeoutMs: number,
-): Promise<boolean> {
-  if (!loop.registered) return true;
-  loop.leave();
-  return (await withTimeout(ended, timeoutMs))?.kind !== 'activated';
 }

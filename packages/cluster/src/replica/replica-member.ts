@@ -1,31 +1,22 @@
-/** A replica as a voter or a learner: it runs the automation and the standby registry, and answers other replicas. */
+/** A replica as a voter or a learner: it answers the calls and the standbys of other replicas. */
 
 import { describeFault } from '@understudy/membership';
 import type { RaftNode } from '@understudy/raft-node';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
-import { withTimeout } from '@understudy/waiting';
 import { CALLS_PATH, type RemoteCall, type ServedChannel, serveCalls } from '../channel/call-channel.js';
 import { Channel, type Upgrade } from '../channel/channel.js';
 import { STANDBY_PATH, serveStandby } from '../channel/standby-channel.js';
 import { toClusterError } from '../channel/to-cluster-error.js';
-import { type Automation, startAutomation } from '../ladder/automation.js';
-import { CurrentPolicy } from '../ladder/current-policy.js';
-import { followOwnMark } from '../ladder/leave-mark.js';
-import { ownFault, stallLimitMs } from '../member/health/faults.js';
-import { OwnHealth } from '../member/health/own-health.js';
+import { type LeaveAnswer, MemberMode, type MemberStart } from '../machine/member-mode.js';
+import { ownFault } from '../member/health/faults.js';
 import { peerFaults } from '../member/health/peer-faults.js';
 import type { IdentityStatus } from '../member/identity/conflict-reports.js';
-import type { LocalMachine } from '../member/local-machine.js';
+import { Leadership } from '../member/leadership.js';
 import type { LocalMember } from '../member/local-member.js';
 import { nameById } from '../member/member-name.js';
-import { publishMember } from '../member/publish-loop.js';
 import { type ClusterMember, memberReport } from '../member/start-member.js';
-import { type LifecycleHost, MemberLifecycle } from '../modes/member-lifecycle.js';
-import type { ModeEnd } from '../modes/mode.js';
-import type { MemberMode } from '../modes/mode-loop.js';
 import { formatId } from '../records/member-id.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
-import { Registrar } from '../registry/registrar.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { ClusterError } from '../runtime/errors.js';
 import { type ClusterStateMachine, encodeEntry } from '../state/cluster-state-machine.js';
@@ -38,88 +29,59 @@ import type { ReplicaConfig } from './options.js';
 import type { ReplicaStatus } from './replica.js';
 import type { ReplicaPort } from './replica-port.js';
 
+export const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
+
 export type ReplicaRequest = LeaderRequest | { readonly kind: 'propose' };
 
-export interface ReplicaMachine<State extends ReplicaState> extends LocalMachine {
-  readonly config: ReplicaConfig<State>;
-  readonly endpoint: ReplicaPort;
+export interface ReplicaDeps {
+  readonly port: ReplicaPort;
+  readonly askLeader: <Answer>(request: LeaderRequest, timeoutMs: number) => Promise<Answer>;
 }
 
-export interface MemberParts<State extends ReplicaState> extends Pick<LifecycleHost, 'address' | 'rejections'> {
-  readonly member: ClusterMember<ClusterStateMachine<State>, RaftNode>;
-  readonly logProgress: () => number;
-}
+type Member<State extends ReplicaState> = ClusterMember<ClusterStateMachine<State>, RaftNode>;
 
-export class ReplicaMember<State extends ReplicaState> implements MemberMode {
-  readonly kind = 'peer';
-  readonly memberId: number;
-  readonly member: MemberParts<State>['member'];
-  readonly joined: Promise<void>;
-  readonly ended: Promise<ModeEnd>;
-  readonly isAskedToLeave: () => boolean;
+export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member<State>> {
+  readonly #deps: ReplicaDeps;
   readonly #config: ReplicaConfig;
   readonly #local: LocalMember;
-  readonly #registrar: Registrar;
-  readonly #automation: Automation;
-  readonly #lifecycle: MemberLifecycle;
-  readonly #identity: IdentityStatus = { secondLeader: null };
-  readonly #tasks: { stop(): void }[];
+  readonly #leadership: Leadership;
+  readonly #identity: IdentityStatus;
   readonly #channels = new Set<{ close(reason: string): void }>();
   #hasJoined = false;
 
-  constructor(machine: ReplicaMachine<State>, parts: MemberParts<State>) {
-    const { member, rejections, logProgress } = parts;
-    const { id, node, state, log } = member;
-    node.setMaxListeners(0);
-    const local = localMember(member, machine.config);
-    const policy = new CurrentPolicy(local);
-    this.memberId = id;
-    this.member = member;
-    this.#config = machine.config;
-    this.#local = local;
-    this.#registrar = new Registrar(local, () => policy.policy);
-    this.#automation = startAutomation({
-      member: local,
-      policy,
-      standbys: this.#registrar,
-      transport: member.transport,
-    });
+  constructor(deps: ReplicaDeps, config: ReplicaConfig, start: MemberStart<Member<State>>) {
+    const { member } = start;
+    const { id, node, state } = member;
+    const local = localMember(member, config);
     const commits = { isWriting: () => state.isCommitting, progress: () => state.durable.index };
-    const health = new OwnHealth(local, { disk: machine.disk, log, logProgress, state: commits });
-    const publisher = publishMember(local, member, rejections.report);
-    this.#tasks = [this.#automation.executor, this.#automation.departures, this.#registrar, health, publisher];
-    this.joined = publisher.joined.then(() => {
+    super(start, { local, storage: { state: commits } });
+    this.#deps = deps;
+    this.#config = config;
+    this.#local = local;
+    this.#leadership = new Leadership({ ...local, readBarrier: (limit) => node.readBarrier(limit) });
+    this.#identity = start.identity;
+    void this.joined.then(() => {
       this.#hasJoined = true;
     });
-    this.isAskedToLeave = followOwnMark(state, id, member.life.bootCount);
-    this.#lifecycle = new MemberLifecycle(machine, {
-      ...parts,
-      status: this.#identity,
-      updateUrls: (urls) =>
-        node.isLeader ? this.updateUrls(id, urls) : node.callPeer(node.leader, Buffer.from(JSON.stringify({ urls }))),
-      onLeaving: () => this.#stopTasks(),
-      close: (_end, closeMember) => {
-        this.#stopTasks();
-        return closeMember();
-      },
-      abort: async (error) => {
-        this.#stopTasks();
-        return error;
-      },
+    void this.ended.then(() => {
+      for (const channel of this.#channels) channel.close('the member has stopped');
     });
-    this.ended = this.#lifecycle.ended.then((end) => this.#closed(end));
-    machine.endpoint.open({
+    member.setPeerCallHandler(async (body, from) => {
+      const { urls } = JSON.parse(Buffer.from(body).toString());
+      await this.automation.commands.update(from, urls, { timeoutMs: undefined });
+      return new Uint8Array(0);
+    });
+    deps.port.open({
       memberId: formatId(id),
       clusterReport: () => (hasLeft(id, state) ? null : memberReport(member)),
       onUpgrade: (upgrade) => this.#upgrade(upgrade),
     });
-    if (machine.options.namedUrls.length === 0) warnWhenGrown(local);
-    this.#lifecycle.begin();
+    if (start.machine.options.namedUrls.length === 0) warnWhenGrown(local);
   }
 
   /** False once the member stops, or knows of its removal. */
   get isServing(): boolean {
-    return this.#lifecycle.phase === 'running' && !this.#identity.secondLeader?.isAhead;
+    return this.phase === 'running' && !this.#identity.secondLeader?.isAhead;
   }
 
   /** A member that is still catching up would not apply its own proposal in time. */
@@ -142,22 +104,29 @@ export class ReplicaMember<State extends ReplicaState> implements MemberMode {
   async answer(request: ReplicaRequest, entry: Uint8Array | undefined, timeoutMs: number): Promise<unknown> {
     if (!this.isServing) throw new ClusterError('unavailable', `${this.#config.url} no longer serves as a member`);
     if (request.kind === 'propose') return this.member.node.propose(entry as Uint8Array, { timeoutMs });
-    return answerAsLeader(this.#local, this.#automation, request, { timeoutMs });
+    await this.#leadership.confirm({ timeoutMs });
+    return answerAsLeader(this.#local, this.automation, request, { timeoutMs });
   }
 
-  /** Runs on the leader. A member that has moved asks on its Raft stream, since the leader may have moved too. */
-  updateUrls(id: number, urls: readonly string[]): Promise<void> {
-    return this.#automation.commands.update(id, urls, { timeoutMs: undefined });
+  async askToLeave(withinMs: number, timeoutMs: number): Promise<LeaveAnswer | null> {
+    try {
+      const text = await this.#deps.askLeader<string | null>({ kind: 'leave', id: this.memberId, withinMs }, timeoutMs);
+      return text === null ? null : { text, isFinal: false };
+    } catch (cause) {
+      const { code, message } = toClusterError(cause);
+      return code === 'timeout' ? null : { text: message, isFinal: code === 'refused' };
+    }
   }
 
-  stop(): void {
-    void this.#lifecycle.stop({ kind: 'stopped' });
+  protected askToUpdateUrls(urls: readonly string[], timeoutMs: number): Promise<unknown> {
+    const { node } = this.member;
+    return node.callPeer(node.leader, Buffer.from(JSON.stringify({ urls })), { timeoutMs });
   }
 
   #waitsFor(): string | null {
     const { node } = this.member;
     const fault = ownFault(node);
-    if (this.#lifecycle.phase !== 'running') return `this member is ${this.#lifecycle.phase}`;
+    if (this.phase !== 'running') return `this member is ${this.phase}`;
     if (this.#identity.secondLeader?.isAhead) return this.#identity.secondLeader.detail;
     if (fault !== null) return `this member ${describeFault(fault)}`;
     if (node.leader !== 0) return this.#hasJoined ? null : 'this member is catching up';
@@ -172,7 +141,7 @@ export class ReplicaMember<State extends ReplicaState> implements MemberMode {
     if (url !== STANDBY_PATH && url !== CALLS_PATH) return this.member.transport.handleUpgrade(...upgrade);
     if (!this.isServing) return false;
     if (url === STANDBY_PATH)
-      this.#accept<StandbyInstruction, StandbyReport>(upgrade, (channel) => serveStandby(channel, this.#registrar));
+      this.#accept<StandbyInstruction, StandbyReport>(upgrade, (channel) => serveStandby(channel, this.registrar));
     else
       this.#accept(upgrade, (channel: ServedChannel<ReplicaRequest>) =>
         serveCalls(channel, (call, payload) => this.#answerRemote(call, payload)),
@@ -194,20 +163,6 @@ export class ReplicaMember<State extends ReplicaState> implements MemberMode {
   ): Promise<unknown> {
     if (clusterId === formatId(this.member.clusterId)) return this.answer(request, payload, timeoutMs);
     throw new ClusterError('unavailable', `${this.#config.url} belongs to another cluster`);
-  }
-
-  #stopTasks(): void {
-    for (const task of this.#tasks.splice(0)) task.stop();
-  }
-
-  /** After a failure too, the directory is free when the mode has ended. */
-  async #closed(end: ModeEnd): Promise<ModeEnd> {
-    await withTimeout(
-      this.member.node.stop().catch(() => undefined),
-      stallLimitMs(this.#config.electionTimeoutMs),
-    );
-    for (const channel of this.#channels) channel.close('the member has stopped');
-    return end;
   }
 }
 

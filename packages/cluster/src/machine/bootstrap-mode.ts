@@ -6,10 +6,11 @@
 import assert from 'node:assert';
 import { setTimeout } from 'node:timers/promises';
 import { unlessAborted } from '@understudy/waiting';
-import type { Decision, DiskState, StartPlan } from '../bootstrap/decision.js';
+import type { StartPlan, Wait } from '../bootstrap/decision.js';
 import { newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '../directory/standby-info.js';
 import { lockStandby } from '../directory/standby-lock.js';
 import type { LocalMachine } from '../member/local-machine.js';
+import type { MachineHost } from './host.js';
 import type { ModeEnd } from './mode.js';
 
 /** Machines that are started together need about this long. A reason that lasts longer is logged, once. */
@@ -17,26 +18,17 @@ const PATIENCE_MS = 2000;
 /** An operator who starts them by hand needs longer. After this, the reason is repeated as a warning. */
 const WARNING_MS = 60_000;
 
-export interface BootstrapHost {
-  /** Returns a function that probes the other machines, and decides. It never rejects. */
-  readonly newDecider: (disk: DiskState) => () => Promise<Decision>;
-  /** What the other machines are told until a decision has a `Wait.view`. */
-  readonly view?: string | undefined;
-  /** The pause between two probes. */
-  readonly intervalMs: number;
-  readonly onWait: (reason: string) => void;
-  readonly onEnd?: () => void;
-}
+type Decider = Pick<MachineHost<never>, 'newDecider' | 'probeIntervalMs' | 'onWait'>;
 
 /** Throws if the disk cannot be used. */
-export async function waitToBootstrap(machine: LocalMachine, host: BootstrapHost): Promise<BootstrapMode> {
+export async function waitToBootstrap(machine: LocalMachine, host: Decider, wait: Wait): Promise<BootstrapMode> {
   const { disk, options } = machine;
   const unlock = await lockStandby(options.dataDir, disk);
   try {
     // The registration is durable before it is announced: after a crash, this machine must find the member that was made for it.
     const info = (await readStandbyInfo(options.dataDir, disk)) ?? newStandbyInfo(null);
     await writeStandbyInfo(options.dataDir, info, disk);
-    return new BootstrapMode(machine, host, info.registration, unlock);
+    return new BootstrapMode(machine, host, wait, info.registration, unlock);
   } catch (error) {
     await unlock();
     throw error;
@@ -46,21 +38,20 @@ export async function waitToBootstrap(machine: LocalMachine, host: BootstrapHost
 export class BootstrapMode {
   readonly kind = 'bootstrap';
   readonly memberId = 0;
-  /** Never resolves: the next mode joins the cluster. */
-  readonly joined = new Promise<void>(() => undefined);
   readonly ended: Promise<ModeEnd>;
+  waitsFor = 'asking the peers whether there is a cluster';
   readonly #machine: LocalMachine;
-  readonly #host: BootstrapHost;
+  readonly #host: Decider;
   readonly #registration: string;
   readonly #abort = new AbortController();
   /** The latest `Wait.view`, which the peer port tells the other machines. */
   #view: string | undefined;
 
-  constructor(machine: LocalMachine, host: BootstrapHost, registration: string, unlock: () => Promise<void>) {
+  constructor(machine: LocalMachine, host: Decider, { view }: Wait, registration: string, unlock: () => Promise<void>) {
     this.#machine = machine;
     this.#host = host;
     this.#registration = registration;
-    this.#view = host.view;
+    this.#view = view;
     machine.endpoint.standBy(() => ({ kind: 'none', registration, view: this.#view }));
     machine.logger.info(
       { machines: machine.options.namedUrls },
@@ -77,11 +68,8 @@ export class BootstrapMode {
   }
 
   async #run(): Promise<ModeEnd> {
-    const { disk, endpoint, options } = this.#machine;
-    const plan = await this.#wait().finally(() => {
-      endpoint.release();
-      this.#host.onEnd?.();
-    });
+    const { disk, release, options } = this.#machine;
+    const plan = await this.#wait().finally(release);
     if (plan === null) return { kind: 'stopped' };
     if (plan.kind !== 'standby') return { kind: 'activated', plan };
     const info = { registration: this.#registration, cluster: plan.cluster };
@@ -92,9 +80,8 @@ export class BootstrapMode {
   /** Null if the mode is stopped. */
   async #wait(): Promise<StartPlan | null> {
     const { signal } = this.#abort;
-    const { newDecider, intervalMs, onWait } = this.#host;
     const standby = { registration: this.#registration, cluster: null };
-    const decide = newDecider({ hasLog: false, standby, isUnused: true });
+    const decide = this.#host.newDecider({ hasLog: false, standby, isUnused: true }, true);
     let wait = { topic: '', sinceMs: 0 };
     const logged = new Set<string>();
     while (true) {
@@ -106,15 +93,16 @@ export class BootstrapMode {
       if (decision.kind !== 'wait') return decision;
       const { reason, topic, view } = decision;
       this.#view = view ?? this.#view;
-      onWait(`waiting: ${reason}`);
+      this.waitsFor = `waiting: ${reason}`;
+      this.#host.onWait?.(this.waitsFor);
       if (topic !== wait.topic) wait = { topic, sinceMs: performance.now() };
       const waitedMs = performance.now() - wait.sinceMs;
       const level = waitedMs >= WARNING_MS ? 'warn' : 'info';
       if (waitedMs >= PATIENCE_MS && !logged.has(`${level} ${topic}`)) {
         logged.add(`${level} ${topic}`);
-        this.#machine.logger[level]({ code: 'waiting-to-bootstrap' }, `waiting: ${reason}`);
+        this.#machine.logger[level]({ code: 'waiting-to-bootstrap' }, this.waitsFor);
       }
-      await setTimeout(intervalMs, undefined, { signal }).catch(() => undefined);
+      await setTimeout(this.#host.probeIntervalMs, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return null;
     }
   }

@@ -1,7 +1,7 @@
 /** The background tasks of a member. They stop together, before its node does. */
-import { repeat, type TickSource } from '@understudy/cluster/internal';
+import { repeat, type TickSource } from '../runtime/repeat.js';
 
-export interface Task {
+interface Task {
   stop(): void;
 }
 

@@ -29,7 +29,13 @@ export type ModeEnd =
   /** A standby, or a machine that waited to bootstrap, is to start as a member. */
   | { readonly kind: 'activated'; readonly plan: MemberPlan };
 
+/** Stand by for another cluster; or open the data directory again, with a `plan` as a new, empty cluster. */
+export type ClusterChange =
+  | { readonly kind: 'yield'; readonly cluster: ClusterReport; readonly reason: string }
+  | { readonly kind: 'reopen'; readonly plan: MemberPlan | null };
+
 export interface Mode {
+  /** `peer` is the released name for a member. */
   readonly kind: 'peer' | 'standby';
   /** 0 on a standby. */
   readonly memberId: number;

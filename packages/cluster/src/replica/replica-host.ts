@@ -1,0 +1,129 @@
+/** What `startReplica` supplies to `runMachine`: its options, its storage, and the encoding of a standby's stream. */
+
+import type { SnapshotMeta } from '@understudy/raft-core';
+import { WalLevel } from '@understudy/wal-level';
+import { connectAsStandby } from '../channel/standby-channel.js';
+import { hasPeers, type LogRepairDeps, openOrRepairLog, refetchLog } from '../directory/damage.js';
+import { dataDirectoryOf } from '../directory/data-directory.js';
+import { type KnownMembers, readKnownMembers } from '../directory/known-members.js';
+import { matchLogAndState } from '../directory/log-and-state.js';
+import type { MachineHost, MemberHost } from '../machine/host.js';
+import type { OpenedLog } from '../member/member-log.js';
+import { DEFAULT_ADVICE } from '../runtime/advice.js';
+import { DirectoryError } from '../runtime/errors.js';
+import { ClusterStateMachine } from '../state/cluster-state-machine.js';
+import type { ReplicaState } from '../state/contracts.js';
+import { newDecider } from './decide-start.js';
+import type { ReplicaConfig } from './options.js';
+import { MAX_COMMAND_BYTES, type ReplicaDeps, ReplicaMember } from './replica-member.js';
+
+const NOBODY: KnownMembers = { self: 0, members: [] };
+
+export function replicaHost<State extends ReplicaState>(
+  deps: ReplicaDeps,
+  config: ReplicaConfig<State>,
+  onLeaderChange: () => void,
+): MachineHost<ReplicaMember<State>> {
+  const { url, peers, name, zone, secret, logger, disk, dial, dataDir, heartbeatIntervalMs, electionTimeoutMs } =
+    config;
+  const namedUrls = peers.filter((peer) => peer !== url);
+  return {
+    logger,
+    disk,
+    endpoint: deps.port,
+    dials: () => ({ peer: dial, client: dial }),
+    options: () => ({
+      dataDir,
+      heartbeatIntervalMs,
+      electionTimeoutMs,
+      namedUrls,
+      restartUrls: namedUrls,
+      peerUrls: [url],
+      mayJoin: true,
+      hasDynamicAddresses: false,
+      advice: DEFAULT_ADVICE,
+    }),
+    newDecider: (found) => newDecider(config, found),
+    probeIntervalMs: 2 * heartbeatIntervalMs,
+    prepareMember: async () => memberHost(deps, config),
+    prepareStandby: async () => ({
+      description: { name, zone, peerUrls: [url], clientUrls: [], standbyOnly: false, join: namedUrls },
+      connect: connectAsStandby(secret, dial),
+      onLeaderChange,
+    }),
+    serveStandby: (mode) => mode,
+    onBegin: (mode) => {
+      if (mode.kind === 'peer') mode.member.node.on('leader-change', onLeaderChange);
+    },
+  };
+}
+
+function memberHost<State extends ReplicaState>(
+  deps: ReplicaDeps,
+  config: ReplicaConfig<State>,
+): MemberHost<ReplicaMember<State>> {
+  const { dataDir, disk, logger } = config;
+  const repair: LogRepairDeps = {
+    logger,
+    refuse: (damage) =>
+      new DirectoryError(
+        `the log in ${dataDir} is damaged, and no quorum of other voters is known to refetch it from: ${damage}. Restore the directory from a copy, or keep what is intact with recoverReplica()`,
+      ),
+  };
+  return {
+    logOptions: { engine: 'segments' },
+    openLog: (wal) =>
+      openOrRepairLog({
+        ...repair,
+        open: (options) => WalLevel.open(wal, options),
+        readApplied: () => readDurable(config),
+        findKnown: async () => (await readKnownMembers(dataDirectoryOf(dataDir).member, disk)) ?? NOBODY,
+      }),
+    openState: (log) => openState(repair, config, log),
+    nodeSettings: () => ({
+      // The transport authenticates every stream, whichever side has dialled.
+      requiresAuthentication: () => false,
+      transportOptions: { secret: config.secret },
+      nodeOptions: {
+        heartbeatIntervalMs: config.heartbeatIntervalMs,
+        electionTimeoutMs: config.electionTimeoutMs,
+        snapshotEntries: config.snapshotCount,
+        keepEntries: config.catchUpEntries,
+        maxProposalBytes: MAX_COMMAND_BYTES + 1,
+        applyKeepsData: false,
+      },
+    }),
+    serve: (start) => new ReplicaMember(deps, config, start),
+  };
+}
+
+async function openState<State extends ReplicaState>(
+  repair: LogRepairDeps,
+  { state: factory, dataDir, disk }: ReplicaConfig<State>,
+  opened: OpenedLog,
+): Promise<ClusterStateMachine<State>> {
+  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state, disk);
+  try {
+    const match = matchLogAndState(opened.log, state.durable);
+    if (match.kind === 'log-behind') await refetchLog(repair, opened, state.durable, match.damage);
+    // An empty state is replaced by the snapshot of a peer.
+    if (match.kind === 'state-behind' && (state.durable.index > 0 || !hasPeers(opened.known)))
+      throw stateBehindError(dataDir, match.damage);
+    return state;
+  } catch (error) {
+    await state.close().catch(() => undefined);
+    throw error;
+  }
+}
+
+function stateBehindError(dataDir: string, damage: string): DirectoryError {
+  return new DirectoryError(
+    `the state in ${dataDir} is damaged or outdated: ${damage}. Restore the directory from a copy. If other members have the data, start this machine with an empty directory`,
+  );
+}
+
+async function readDurable({ state: factory, dataDir, disk }: ReplicaConfig): Promise<SnapshotMeta> {
+  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state, disk);
+  await state.close();
+  return state.durable;
+}
