@@ -114,6 +114,7 @@ const REFUSED: Record<NonNullable<Condition['blocks']>, (keyof typeof CALLS)[]> 
   'calls that need the state': ['put', 'delete', 'renew', 'read', 'localRead', 'watch', 'addRole'],
   'calls for voters': ['put', 'delete', 'renew', 'read', 'watch', 'addRole'],
   'data calls': ['put', 'delete', 'renew', 'read', 'localRead', 'watch'],
+  'data calls that need the leader': ['put', 'delete', 'renew', 'read'],
   'data writes and lease renewals': ['put', 'delete', 'renew'],
   'data writes': ['put', 'delete'],
   'writes that need space': ['put'],

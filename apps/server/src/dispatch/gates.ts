@@ -41,6 +41,8 @@ const CALLS: Record<GatedCalls, (method: MethodDescriptor, request: object, memb
   'calls that need the state': needsState,
   'calls for voters': (method, request, { isReader }) => !isServedByLearner(method, request, isReader),
   'data calls': isDataMethod,
+  'data calls that need the leader': (method, request) =>
+    WRITABLE.has(method.service) && !isServedByLearner(method, request, false),
   'data writes and lease renewals': (method, request) =>
     method.kind === 'unary'
       ? WRITABLE.has(method.service) && !isReadOnlyCall(method, request)
@@ -51,6 +53,12 @@ const REFUSALS: Record<GatedCode, (method: MethodDescriptor, call: Call) => RpcS
   'state-lost': () => STATE_LOST,
   learner: refusalByLearner,
   migrating: refusalByMigration,
+  'second-leader': () => ({
+    code: StatusCode.UNAVAILABLE,
+    text: 'understudy: a copy of this only voter leads more voters; use that cluster, or stop it. Serializable reads and snapshots still work here',
+    retryable: true,
+    outcome: 'not-applied',
+  }),
   'auth-pending': () => ({
     code: StatusCode.UNAVAILABLE,
     text: 'understudy: authentication is not enabled yet; a leader enables it, as --initial-root-password-file asks',

@@ -16,7 +16,7 @@ import { runStep, runTask, type Task } from '@understudy/protocol/internal';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
-import { checkArrival } from '../dispatch/gates.js';
+import { checkArrival, checkExecution } from '../dispatch/gates.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { prepare, readSome, skip } from './range-list.js';
@@ -57,6 +57,7 @@ export function addRangeStream(table: ServiceTableBuilder, member: Member, acces
 async function admit(member: Member, access: Access, request: RangeRequest, call: Call): Promise<ReadBound> {
   refuseUnordered(request);
   checkArrival(member, range, request, call);
+  checkExecution(member, range, request, call);
   const bound = await readBound(member, request.serializable, call);
   await access.demand(range, request, call);
   member.metrics.counts.ranges += 1;

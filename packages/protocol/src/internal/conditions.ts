@@ -9,6 +9,7 @@ export type GatedCalls =
   | 'calls that need the state'
   | 'calls for voters'
   | 'data calls'
+  | 'data calls that need the leader'
   | 'data writes and lease renewals';
 
 /** A named check of /readyz. */
@@ -146,6 +147,8 @@ export const CONDITIONS = {
   },
   'second-leader': {
     meaning: 'a copy of this only voter leads more voters',
+    gate: 'execution',
+    blocks: 'data calls that need the leader',
     check: 'linearizable_read',
     probes: ['health', 'grpc', 'reader'],
     problems: ['second-leader'],
