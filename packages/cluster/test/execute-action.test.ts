@@ -30,10 +30,17 @@ interface Cluster {
 function begin(cluster: Cluster = {}): { deps: ExecuteActionDeps; changes: ConfChange[] } {
   const { term = 3, confIndex = 9, isLeader = true } = cluster;
   const changes: ConfChange[] = [];
+  const confState = { voters: [1, 3, 5], learners: [2, 4, 99] };
   const node = {
     isLeader,
     readBarrier: cluster.barrier ?? (async () => {}),
-    status: () => ({ term, confIndex: confIndex + changes.length, lastIndex: 40, peers: cluster.peers?.() ?? [] }),
+    status: () => ({
+      term,
+      confState,
+      confIndex: confIndex + changes.length,
+      lastIndex: 40,
+      peers: cluster.peers?.() ?? [],
+    }),
     changeMembership: async (change: ConfChange) => {
       await cluster.answer?.();
       changes.push(change);
@@ -44,7 +51,7 @@ function begin(cluster: Cluster = {}): { deps: ExecuteActionDeps; changes: ConfC
   const standbys = new StandbyTable();
   standbys.register({ standbys: [STANDBY] }, members);
   const state = { members, standbys, ladder: new AutomationTable() };
-  const member = { node, config: { electionTimeoutMs: 1000, heartbeatIntervalMs: 1 }, state };
+  const member = { id: 5, node, config: { electionTimeoutMs: 1000, heartbeatIntervalMs: 1 }, state };
   const registry = { views: () => [{ registrationId: 7, untrusted: cluster.untrusted }] };
   return {
     deps: { member, standbys: registry, alarms: new Alarms(), commands: 0 } as unknown as ExecuteActionDeps,
@@ -109,6 +116,17 @@ describe('carrying out an action', () => {
     const silent = begin({ peers: () => [{ ...follows, state: 'probe', answeredMs: 2000 + silentLooks++ }] });
     expect(await executeAction(silent.deps, remove)).toMatchObject({ outcome: 'done' });
     expect(silentLooks).toBeLessThan(6);
+  });
+
+  it.each<[string, Action, RegExp]>([
+    ['promotes a voter', { ...PROMOTE, memberIds: [2, 3] }, /0+3 is not among the learners/],
+    ['demotes a learner', { type: 'swap', promoteId: 2, demoteId: 4, ...AT }, /0+4 is not among the voters/],
+    ['demotes the leader', { type: 'swap', promoteId: 2, demoteId: 5, ...AT }, /leader 0+5 must hand over/],
+    ['removes the leader', { type: 'remove', memberIds: [5], cause: 'lost', automatic: true, ...AT }, /hand over/],
+  ])('proposes nothing for a plan that %s', async (_, action, text) => {
+    const { deps, changes } = begin();
+    await expect(executeAction(deps, action)).rejects.toThrow(text);
+    expect(changes).toEqual([]);
   });
 
   it('distinguishes a refusal from an unknown outcome', async () => {

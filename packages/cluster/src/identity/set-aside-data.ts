@@ -3,6 +3,7 @@
  * member has acknowledged, and a receipt in the folder says so. Only a folder with a receipt from the machine's present
  * cluster is ever deleted. All others are reported, until an operator deletes them.
  */
+import assert from 'node:assert';
 import { join } from 'node:path';
 import type { Disk } from '@understudy/store';
 import { dataDirectoryOf, ownerOfArchive, setMemberAside } from '../directory/data-directory.js';
@@ -53,7 +54,11 @@ export class SetAsideData {
     if (removedFrom !== null) {
       await this.refresh();
       const redundant = this.#folders.slice(0, -ALWAYS_KEPT).filter((folder) => isContainedIn(removedFrom, folder));
-      for (const { name } of redundant) await this.#disk.remove(join(this.#dataDir, name));
+      for (const { name } of redundant) {
+        const folder = join(this.#dataDir, name);
+        assert(ownerOfArchive(folder) !== null && folder !== path, `${folder} is not an archive from before ${path}`);
+        await this.#disk.remove(folder);
+      }
       const { clusterId, founders } = removedFrom;
       await writeDurably(path, RECEIPT_FILE, JSON.stringify({ clusterId, founders }), this.#disk);
     }

@@ -4,11 +4,13 @@
  * are still in sync. All of this is checked in the turn that proposes.
  */
 
+import assert from 'node:assert';
 import { setTimeout } from 'node:timers/promises';
 import type { RaisedAlarm } from '@understudy/membership';
 import { type Action, type CheckResult, quorumSize } from '@understudy/membership';
 import type { PeerProgress } from '@understudy/raft-node';
 import type { LocalMember } from '../member/local-member.js';
+import { formatId } from '../records/member-id.js';
 import type { StandbyRegistry } from '../registry/standby-registry.js';
 import type { ActionOutcome } from './decision-log.js';
 import { ActionDropped, plannedChange, SYSTEM_ID_AND_CLOCK } from './planned-change.js';
@@ -34,7 +36,7 @@ export interface ActionResult {
   readonly configIndex: number;
 }
 
-/** Never rejects. */
+/** Rejects only if the planner has broken an invariant; nothing is proposed then. */
 export async function executeAction(deps: ExecuteActionDeps, action: Action): Promise<ActionResult> {
   const { node, config } = deps.member;
   try {
@@ -49,6 +51,7 @@ export async function executeAction(deps: ExecuteActionDeps, action: Action): Pr
   }
   const outdated = whyOutdated(deps, action);
   if (outdated !== null) return notDone('dropped', outdated, true);
+  assertRoles(deps.member, action);
   try {
     const configIndex = await run(deps, action);
     return { outcome: 'done', moved: false, detail: '', configIndex };
@@ -122,6 +125,25 @@ function whyOutdated(deps: ExecuteActionDeps, action: Action): string | null {
     if (check?.ok === false) return check.text;
   }
   return null;
+}
+
+/** The term and the configuration are still those of the plan, so only a wrong plan can break these. */
+function assertRoles({ id: leaderId, node }: LocalMember, action: Action): void {
+  const assertIn = (role: 'voters' | 'learners', id: number): void => {
+    const ids = node.status().confState[role];
+    assert(ids.includes(id), `${action.text}: member ${formatId(id)} is not among the ${role} ${ids.map(formatId)}`);
+  };
+  for (const id of promotedBy(action)) assertIn('learners', id);
+  if (action.type === 'swap') assertIn('voters', action.demoteId);
+  assert(
+    !demotedOrRemovedBy(action).includes(leaderId),
+    `${action.text}: the leader ${formatId(leaderId)} must hand over first`,
+  );
+}
+
+function demotedOrRemovedBy(action: Action): readonly number[] {
+  if (action.type === 'swap') return [action.demoteId];
+  return action.type === 'remove' ? action.memberIds : [];
 }
 
 function promotedBy(action: Action): readonly number[] {
