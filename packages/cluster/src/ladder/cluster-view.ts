@@ -14,7 +14,7 @@ import {
   trackMember,
 } from '@understudy/membership';
 import type { PeerProgress, RaftNodeStatus } from '@understudy/raft-node';
-import { ownFault, peerFault } from '../member/health/faults.js';
+import { isFarBehind, ownFault, peerFault } from '../member/health/faults.js';
 import type { LocalMember } from '../member/local-member.js';
 import type { MemberRecord } from '../records/member-record.js';
 import { isLearner } from '../records/member-view.js';
@@ -132,8 +132,7 @@ export function observeMembers(member: LocalMember, status: RaftNodeStatus): Obs
       answers: isHere || (peer !== undefined && answersNow(peer, member) && fault === null),
       fault,
       slowByMs: behindMs > member.config.electionTimeoutMs ? behindMs : 0,
-      // Equal disks that sync out of step are up to one sync apart, and a commit takes at least one.
-      isSlow: behindMs > Math.max(member.config.electionTimeoutMs, 2 * (status.uncommittedMs ?? 0)),
+      isSlow: behindMs > member.config.electionTimeoutMs && isFarBehind(behindMs, status.uncommittedMs ?? 0),
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
       snapshot: peer?.snapshot ?? null,

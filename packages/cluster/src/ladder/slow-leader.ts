@@ -4,6 +4,7 @@
  * Pure.
  */
 import type { RaftNodeStatus } from '@understudy/raft-node';
+import { isFarBehind } from '../member/health/faults.js';
 
 /**
  * A handover needs this many slow periods in a row. A period lasts an election timeout; one without writes is skipped.
@@ -11,8 +12,6 @@ import type { RaftNodeStatus } from '@understudy/raft-node';
 const SLOW_PERIODS = 5;
 /** The least lag that is worth a handover, as a share of the election timeout. */
 const MIN_LAG = 0.2;
-/** Equal disks that sync out of step are up to one sync apart, and a commit takes at least one. */
-const SLOWER_BY = 2;
 /** A former leader is passed over for so long: if the slowness moves with the role, leadership would go in a circle. */
 const QUIET_MS = 600_000;
 
@@ -73,7 +72,7 @@ export class SlowLeader {
     // A write takes several turns of the event loop, so a leader that is merely busy lags too.
     const explainedMs = period.uncommittedMs + 2 * period.loopLagMs;
     const isFaster = (id: number): boolean =>
-      behindMs > SLOWER_BY * (explainedMs + (period.behindMs.get(id) ?? Number.POSITIVE_INFINITY)) &&
+      isFarBehind(behindMs, explainedMs + (period.behindMs.get(id) ?? Number.POSITIVE_INFINITY)) &&
       nowMs - (this.#ledAtMs.get(id) ?? Number.NEGATIVE_INFINITY) >= QUIET_MS;
     const fasterIds = (this.#streak?.fasterIds ?? [...period.behindMs.keys()]).filter(isFaster);
     const isSlow = fasterIds.length > 0 && behindMs >= MIN_LAG * this.#electionTimeoutMs;

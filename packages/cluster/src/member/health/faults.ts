@@ -17,6 +17,14 @@ export function stallLimitMs(electionTimeoutMs: number): number {
   return Math.max(MIN_STALL_MS, STALL_ELECTION_TIMEOUTS * electionTimeoutMs);
 }
 
+/**
+ * Whether a member lags by more than the time of a commit explains. Equal disks that sync out of step are up to one
+ * sync apart, and a commit takes at least one.
+ */
+export function isFarBehind(behindMs: number, commitMs: number): boolean {
+  return behindMs > 2 * commitMs;
+}
+
 export function faultNumber(fault: OwnFault | null): number {
   return FAULTS.indexOf(fault);
 }

@@ -11,7 +11,7 @@ import { repeatWithTime } from '../../runtime/repeat.js';
 import type { LocalMember } from '../local-member.js';
 import { DiskProbe } from './disk-probe.js';
 import { type DiskFinding, DiskWatch, type Writer } from './disk-watch.js';
-import { faultNumber, stallLimitMs } from './faults.js';
+import { faultNumber, isFarBehind, stallLimitMs } from './faults.js';
 
 const CHECK_INTERVAL_MS = 200;
 /** Between two attempts to hand over, in election timeouts. One that fails holds all writes back for one of them. */
@@ -87,7 +87,8 @@ export class OwnHealth {
     const limitMs = stallLimitMs(config.electionTimeoutMs);
     const { peers, uncommittedMs = 0 } = node.status();
     const behindMs = peers.find(({ id }) => id === node.id)?.behindMs ?? 0;
-    return behindMs > Math.max(limitMs / 2, 2 * uncommittedMs) || performance.now() - this.#foundAtMs > limitMs;
+    const lags = behindMs > limitMs / 2 && isFarBehind(behindMs, uncommittedMs);
+    return lags || performance.now() - this.#foundAtMs > limitMs;
   }
 
   #changed(finding: DiskFinding | null): void {
