@@ -5,48 +5,18 @@
  */
 
 import { Command, type CommanderError, InvalidArgumentError, Option } from 'commander';
-import { backupPlanOf } from './backups/plan.js';
-import { runBackups } from './backups/run.js';
-import { claimsPlanOf } from './claims/plan.js';
-import { runClaims } from './claims/run.js';
-import { corruptionPlanOf } from './corruption/plan.js';
-import { runCorruption } from './corruption/run.js';
-import { generationsPlanOf } from './generations/plan.js';
-import { runGenerations } from './generations/run.js';
-import { lifeOf, live } from './lives/life.js';
 import { huntAll } from './mutants/hunt.js';
 import { inLives } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
-import { operationsPlanOf } from './operations/plan.js';
-import { runOperations } from './operations/run.js';
-import { type Plan, plainPlanOf, planOf, run } from './run.js';
-import {
-  BACKUP_CASES,
-  CLAIMS_CASES,
-  CLUSTER_CASES,
-  CORRUPTION_CASES,
-  GENERATION_CASES,
-  LIFE_CASES,
-  OPERATION_CASES,
-  SLOWNESS_CASES,
-} from './runs/cases.js';
+import { KINDS, type RunKind } from './runs/kinds.js';
 import { Session, type SessionOptions } from './runs/session.js';
-import type { AnyPlan, Simulator } from './runs/simulator.js';
-import { slownessPlanOf } from './slowness/plan.js';
-import { runSlowness } from './slowness/run.js';
 
-interface SimOptions extends SessionOptions {
+interface SimOptions extends SessionOptions, Partial<Record<RunKind, boolean>> {
   readonly seed?: number;
   readonly case?: string;
-  readonly lives: boolean;
-  readonly corruption: boolean;
-  readonly claims: boolean;
-  readonly backups: boolean;
-  readonly generations: boolean;
-  readonly operations: boolean;
-  readonly slowness: boolean;
 }
 
+const KIND_NAMES = Object.keys(KINDS) as RunKind[];
 const USAGE_ERROR = 2;
 
 const threadsOption = (): Option =>
@@ -59,7 +29,7 @@ const program = new Command('sim')
       .argParser(wholeNumber)
       .conflicts(['seeds', 'minutes', 'case']),
   )
-  .addOption(new Option('--case <name>', 'run this one stored case').conflicts(['seeds', 'minutes', 'plain']))
+  .addOption(new Option('--case <name>', 'run this one stored case').conflicts(['seeds', 'minutes']))
   .addOption(
     new Option('--seeds <count>', 'run so many seeds, after the stored cases')
       .argParser(positiveWholeNumber)
@@ -71,42 +41,6 @@ const program = new Command('sim')
   .addOption(threadsOption())
   .option('--trace', 'print what happens in the one seed or case', false)
   .option('--no-cases', 'leave the stored cases out')
-  .addOption(
-    new Option('--lives', 'fleets of whole members and standbys, with an operator, in place of clusters')
-      .default(false)
-      .conflicts('plain'),
-  )
-  .addOption(
-    new Option('--corruption', 'whole servers whose states are corrupted while they run')
-      .default(false)
-      .conflicts(['plain', 'lives']),
-  )
-  .addOption(
-    new Option('--claims', 'whole servers, and an operator who does whatever their status calls safe')
-      .default(false)
-      .conflicts(['plain', 'lives', 'corruption']),
-  )
-  .addOption(
-    new Option('--backups', 'whole servers that back up to a faulty store, and restores that are compared with them')
-      .default(false)
-      .conflicts(['plain', 'lives', 'corruption', 'claims']),
-  )
-  .addOption(
-    new Option('--generations', 'the copies of an app, which lose their majority or split, and must come back as one')
-      .default(false)
-      .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups']),
-  )
-  .addOption(
-    new Option('--operations', 'whole servers under ordinary operations, in which no guard may do harm')
-      .default(false)
-      .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups', 'generations']),
-  )
-  .addOption(
-    new Option('--slowness', 'whole servers with slow disks and links, which must cost no lease and no read')
-      .default(false)
-      .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups', 'generations', 'operations']),
-  )
-  .option('--plain', 'always three voters, 20 operations a second and ordinary limits: for measuring speed', false)
   .addHelpText('after', '\nA seed that breaks an invariant is shrunk, kept under cases/ and runs first from then on.')
   .addHelpText('after', 'Exit codes: 0 all held, 1 an invariant broke, 2 wrong command line, 130 interrupted.')
   .enablePositionalOptions()
@@ -115,8 +49,11 @@ const program = new Command('sim')
     const seed = options.seed ?? seedOfEnvironment(options);
     if (seed === undefined && options.case === undefined && options.trace)
       program.error('error: --trace needs --seed or --case: it is for one run');
-    process.exitCode = await startKind(seed, options);
+    process.exitCode = await start(seed, options);
   });
+
+for (const [at, kind] of KIND_NAMES.entries())
+  program.addOption(new Option(`--${kind}`, KINDS[kind].help).conflicts(KIND_NAMES.slice(0, at)));
 
 program
   .command('mutants')
@@ -172,44 +109,11 @@ function seedOfEnvironment({ case: name, minutes }: SimOptions): number | undefi
   }
 }
 
-function clusters({ plain }: SimOptions): Simulator<Plan> {
-  return { planOf: plain ? plainPlanOf : planOf, run };
-}
-
-function startKind(seed: number | undefined, options: SimOptions): Promise<number> {
-  if (options.lives)
-    return start(new Session('lives', { planOf: lifeOf, run: live }, LIFE_CASES, options), seed, options);
-  if (options.claims)
-    return start(new Session('claims', { planOf: claimsPlanOf, run: runClaims }, CLAIMS_CASES, options), seed, options);
-  if (options.backups)
-    return start(
-      new Session('backups', { planOf: backupPlanOf, run: runBackups }, BACKUP_CASES, options),
-      seed,
-      options,
-    );
-  if (options.generations) {
-    const simulator = { planOf: generationsPlanOf, run: runGenerations };
-    return start(new Session('generations', simulator, GENERATION_CASES, options), seed, options);
-  }
-  if (options.operations) {
-    const simulator = { planOf: operationsPlanOf, run: runOperations };
-    return start(new Session('operations', simulator, OPERATION_CASES, options), seed, options);
-  }
-  if (options.slowness) {
-    const simulator = { planOf: slownessPlanOf, run: runSlowness };
-    return start(new Session('slowness', simulator, SLOWNESS_CASES, options), seed, options);
-  }
-  if (!options.corruption)
-    return start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);
-  const simulator = { planOf: corruptionPlanOf, run: runCorruption };
-  return start(new Session('corruption', simulator, CORRUPTION_CASES, options), seed, options);
-}
-
-function start<P extends AnyPlan>(
-  session: Session<P>,
-  seed: number | undefined,
-  { case: name }: SimOptions,
-): Promise<number> {
+async function start(seed: number | undefined, options: SimOptions): Promise<number> {
+  const kind = KIND_NAMES.find((name) => options[name]) ?? 'clusters';
+  const { simulator } = await import(KINDS[kind].module.href);
+  const session = new Session(kind, simulator, options);
+  const { case: name } = options;
   if (name === undefined) return seed === undefined ? session.runMany() : session.runOne(seed);
   return session.runCase(name) ?? program.error(`error: no case '${name}'; there are: ${session.caseNames.join(', ')}`);
 }

@@ -2,6 +2,7 @@
  * One run: a cluster from a setup and a schedule of faults while clients work. Then all faults end, and the cluster
  * must elect a leader, converge and serve. The same setup and faults give the same run, to the last bit of its hash.
  */
+
 import { Client } from './clients/client.js';
 import { Watching } from './clients/watching.js';
 import type { Fault } from './faults/fault.js';
@@ -10,7 +11,8 @@ import { scheduleOf } from './faults/schedule.js';
 import { withForbiddenGlobals } from './forbidden-globals.js';
 import { Operator } from './operator.js';
 import type { Process } from './process.js';
-import { plainSetup, type Setup, setupOf } from './setup.js';
+import type { Simulator, Trace } from './runs/simulator.js';
+import { type Setup, setupOf } from './setup.js';
 import { type Broken, Violation } from './violation.js';
 import { World } from './world.js';
 
@@ -34,21 +36,15 @@ export interface RunResult {
   readonly counted: ReadonlyMap<string, number>;
 }
 
-type Trace = (line: string) => void;
-
 const LIVENESS_MS = 40_000;
 const LOOK_MS = 100;
 /** A hundred times the events of the longest phase; more of them mean an endless loop. */
 const MAX_EVENTS_A_PHASE = 5_000_000;
 
+export const simulator: Simulator<Plan> = { planOf, run };
+
 export function planOf(seed: number): Plan {
   const setup = setupOf(seed);
-  return { setup, faults: scheduleOf(setup) };
-}
-
-/** For measuring speed: see `plainSetup`. */
-export function plainPlanOf(seed: number): Plan {
-  const setup = plainSetup(seed);
   return { setup, faults: scheduleOf(setup) };
 }
 

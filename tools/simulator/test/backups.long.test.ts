@@ -7,8 +7,7 @@ const SEEDS = sized({ smallest: 20, full: 100 });
 const MIN_OF_EACH_KIND = sized({ smallest: 1, full: 25 });
 
 test('no restore is wrong, and a third of each kind is exact', { timeout: 3_600_000 }, async () => {
-  const limits = { maxSeeds: SEEDS, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 2 };
-  const { violations, tally } = await campaignRuns('backups', limits);
+  const { violations, tally } = await campaignRuns('backups', { maxSeeds: SEEDS, threads: 2 });
   expect(violations).toEqual([]);
   expect(tally.counted.get('restores')).toBeGreaterThan(sized({ smallest: 500, full: 5_000 }));
   // A restore that always refuses would never be wrong.

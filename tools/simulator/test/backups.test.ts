@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import { campaignRuns } from './campaign-runs.js';
 
 test('what the status calls a good backup restores the state of the cluster', { timeout: 600_000 }, async () => {
-  const limits = { maxSeeds: 2, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 1 };
-  const { violations, tally } = await campaignRuns('backups', limits);
+  const { violations, tally } = await campaignRuns('backups', { maxSeeds: 2 });
   expect(violations).toEqual([]);
   expect(tally.counted.get('restores after disaster 3')).toBeGreaterThan(0);
   expect(tally.counted.get('good backups confirmed')).toBeGreaterThan(20);

@@ -1,31 +1,20 @@
-/** Runs the stored cases and the seeds of one kind of run, from 1 on, until one of the limits is reached. */
+/** Runs the stored cases and the seeds of one kind of run, until one of the limits is reached. */
 import { bundleWorker, SOUND } from '../src/mutants/build.js';
-import { campaignInThreads } from '../src/runs/campaign-in-threads.js';
-import {
-  BACKUP_CASES,
-  CLAIMS_CASES,
-  CORRUPTION_CASES,
-  GENERATION_CASES,
-  loadCases,
-  OPERATION_CASES,
-  SLOWNESS_CASES,
-} from '../src/runs/cases.js';
+import { campaignInThreads, type ThreadedCampaignOptions } from '../src/runs/campaign-in-threads.js';
+import { caseFolder, loadCases } from '../src/runs/cases.js';
+import type { RunKind } from '../src/runs/kinds.js';
 
-const CASES = {
-  backups: BACKUP_CASES,
-  claims: CLAIMS_CASES,
-  corruption: CORRUPTION_CASES,
-  generations: GENERATION_CASES,
-  operations: OPERATION_CASES,
-  slowness: SLOWNESS_CASES,
+const DEFAULTS = {
+  from: 1,
+  maxSeeds: Number.POSITIVE_INFINITY,
+  maxSimulatedMs: Number.POSITIVE_INFINITY,
+  threads: 1,
+  maxFailures: 3,
 };
 
-export async function campaignRuns(
-  kind: keyof typeof CASES,
-  limits: { maxSeeds: number; maxSimulatedMs: number; threads: number },
-) {
+export async function campaignRuns(kind: RunKind, given: Partial<ThreadedCampaignOptions>) {
   const { path, dispose } = await bundleWorker(SOUND, kind);
-  const options = { ...limits, from: 1, maxFailures: 3, cases: loadCases(CASES[kind]), plain: false };
+  const options = { ...DEFAULTS, cases: loadCases(caseFolder(kind)), ...given };
   const { failures, tally } = await campaignInThreads(path, options).finally(dispose);
   return { tally, violations: failures.map(({ result }) => ({ seed: result.seed, ...result.violation })) };
 }

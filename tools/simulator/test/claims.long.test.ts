@@ -8,8 +8,7 @@ const SEEDS = sized({ smallest: 40, full: 200 });
 const MIN_OF_EACH_KIND = sized({ smallest: 1, full: 20 });
 
 test('no claim is false', { timeout: 3_600_000 }, async () => {
-  const limits = { maxSeeds: SEEDS, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 2 };
-  const { violations, tally } = await campaignRuns('claims', limits);
+  const { violations, tally } = await campaignRuns('claims', { maxSeeds: SEEDS, threads: 2 });
   expect(violations).toEqual([]);
   expect(tally.counted.get('claims')).toBeGreaterThan(sized({ smallest: 200, full: 2_000 }));
   expect(CLAIMS.filter((claim) => (tally.counted.get(`claims: ${claim}`) ?? 0) < MIN_OF_EACH_KIND)).toEqual([]);

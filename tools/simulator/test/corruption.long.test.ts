@@ -7,7 +7,6 @@ const HOUR_MS = 3_600_000;
 
 test('no kind of corruption loses data', { timeout: HOUR_MS }, async () => {
   const { violations, tally } = await campaignRuns('corruption', {
-    maxSeeds: Number.POSITIVE_INFINITY,
     maxSimulatedMs: sized({ smallest: 0.5, full: 5 }) * HOUR_MS,
     threads: 2,
   });

@@ -12,7 +12,7 @@ test('hours of fleet runs keep every promise', { timeout: 7_200_000 }, async () 
   const { dispose, path } = await bundleWorker(SOUND, 'lives');
   try {
     const limits = { from: FROM, maxSeeds: Number.POSITIVE_INFINITY, maxSimulatedMs: SIMULATED_MS };
-    const options = { ...limits, threads: 2, maxFailures: 3, cases: [], plain: false };
+    const options = { ...limits, threads: 2, maxFailures: 3, cases: [] };
     const { failures, tally } = await campaignInThreads(path, options);
     expect(failures.map(({ plan, result }) => `seed ${plan.setup.seed}: ${result.violation?.message}`)).toEqual([]);
     expect(tally.simulatedMs).toBeGreaterThanOrEqual(SIMULATED_MS);

@@ -4,7 +4,7 @@ import { LIFE_FAULTS } from '../src/lives/fault.js';
 import type { LifePlan } from '../src/lives/life.js';
 import { buildLives } from '../src/mutants/build.js';
 import { campaign } from '../src/runs/campaign.js';
-import { LIFE_CASES, loadCases } from '../src/runs/cases.js';
+import { caseFolder, loadCases } from '../src/runs/cases.js';
 
 /** Small fleets that have every kind of fault between them. */
 const LIVES = [18, 25, 27, 32, 41, 160, 181, 229, 301, 344, 362, 422, 538, 613, 663, 683, 768, 829, 836, 889, 931, 937];
@@ -39,7 +39,11 @@ const LEAST = {
 
 test('stored lives and a fixed number of others keep every promise', { timeout: 900_000 }, async () => {
   const seeds = [...LIVES, ...Object.values(DISASTERS)];
-  const options = { nextSeed: () => seeds.shift() ?? null, maxFailures: 3, cases: loadCases<LifePlan>(LIFE_CASES) };
+  const options = {
+    nextSeed: () => seeds.shift() ?? null,
+    maxFailures: 3,
+    cases: loadCases<LifePlan>(caseFolder('lives')),
+  };
   const { failures, tally } = await campaign(options, await buildLives());
   const broken = failures.map(({ plan, result }) => `seed ${plan.setup.seed}: ${result.violation?.message}`);
   expect(broken).toEqual([]);

@@ -14,8 +14,7 @@ const SEEDS = sized({ smallest: 25, full: 250 });
 const MIN_OF_EACH_KIND = sized({ smallest: 1, full: 100 });
 
 test('no guard does harm in ordinary operations', { timeout: 3_600_000 }, async () => {
-  const limits = { maxSeeds: SEEDS, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 2 };
-  const { violations, tally } = await campaignRuns('operations', limits);
+  const { violations, tally } = await campaignRuns('operations', { maxSeeds: SEEDS, threads: 2 });
   expect(violations).toEqual([]);
   expect(tally.counted.get('operations')).toBeGreaterThanOrEqual(sized({ smallest: 50, full: 1_000 }));
   expect(COVERED.filter((what) => (tally.counted.get(what) ?? 0) < sized({ smallest: 0, full: 5 }))).toEqual([]);

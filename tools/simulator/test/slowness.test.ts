@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { SLOWDOWN_KINDS, slownessPlanOf } from '../src/slowness/plan.js';
-import { runSlowness } from '../src/slowness/run.js';
+import { simulator } from '../src/slowness/run.js';
 
 test.for(SLOWDOWN_KINDS)('%s breaks no invariant', { tags: ['slow'], timeout: 120_000 }, async (kind) => {
   const seed = SLOWDOWN_KINDS.indexOf(kind) + 1;
-  const { violation } = await runSlowness({ setup: slownessPlanOf(seed).setup, faults: [{ at: 0, seed, kind }] });
+  const { violation } = await simulator.run({ setup: slownessPlanOf(seed).setup, faults: [{ at: 0, seed, kind }] });
   expect(violation).toBeNull();
 });

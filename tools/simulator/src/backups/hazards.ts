@@ -33,11 +33,8 @@ const EFFECTS: Readonly<Record<Hazard, Effect>> = {
       link.bucket = site.bucket;
     };
   },
-  partition: ({ production: { fleet } }, { name }) => {
-    for (const other of fleet.machines.filter((machine) => machine.name !== name)) {
-      fleet.net.silence(name, other.name);
-      fleet.net.silence(other.name, name);
-    }
+  partition: ({ production: { fleet } }, machine) => {
+    fleet.cutOff([machine]);
     return () => fleet.net.heal();
   },
   pause: (_, machine) => {

@@ -1,5 +1,7 @@
 /** The plan of a backup run: a cluster, and rounds that each have one incident under some hazards. Plain data. */
+
 import { Random } from '../random.js';
+import type { PlannedRound } from '../runs/simulator.js';
 
 /** Conditions that last for a part of a round. */
 export const HAZARDS = [
@@ -48,10 +50,7 @@ export interface BackupSetup {
   readonly flags: readonly string[];
 }
 
-export interface Round {
-  /** Its position in the original plan. Rounds run one after the other. */
-  readonly at: number;
-  readonly seed: number;
+export interface Round extends PlannedRound {
   readonly hazards: readonly Hazard[];
   readonly incident: Incident;
 }

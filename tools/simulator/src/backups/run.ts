@@ -5,44 +5,35 @@
 
 import { MemoryFiles } from '@understudy/store/testing';
 import { expectTolerance } from '../guarantees/tolerance.js';
-import { onVirtualTime } from '../machines/virtual-globals.js';
-import { Random } from '../random.js';
-import type { RunResult } from '../run.js';
-import { type Violation, violationOf } from '../violation.js';
-import { VirtualClock } from '../virtual-clock.js';
+import { eachRound, simulatorOf } from '../runs/steps.js';
 import { Auditor } from './auditor.js';
 import { addHazard } from './hazards.js';
 import { History } from './history.js';
 import { PLAYS } from './incidents.js';
-import type { BackupPlan, Round } from './plan.js';
+import { backupPlanOf, type Round } from './plan.js';
 import { repeatDisasters } from './repeated-disasters.js';
-import { withScratchFiles } from './scratch-files.js';
-import { Site, type Trace } from './site.js';
+import { Site } from './site.js';
 
 /** The longest time between two steps of a round. */
 const STEP_MS = 5_000;
 
-export function runBackups({ setup, faults: rounds }: BackupPlan, trace: Trace = null): Promise<RunResult> {
-  const site = new Site(new VirtualClock(), setup, trace);
-  site.tell(JSON.stringify(setup));
-  return onVirtualTime(site.clock, Random.of(setup.seed, 'globals'), async () => {
-    const broken = await site.recording(() => withScratchFiles(() => play(site, rounds))).then(() => null, violationOf);
-    for (const cluster of site.clusters) await cluster.end();
-    return resultOf(site, broken);
-  });
+class AuditedSite extends Site {
+  readonly auditor: Auditor = new Auditor(this);
 }
 
-async function play(site: Site, rounds: readonly Round[]): Promise<void> {
-  const auditor = new Auditor(site);
+export const simulator = simulatorOf(backupPlanOf, AuditedSite, [
+  launch,
+  eachRound(playIncident, expectService),
+  (site) => repeatDisasters(site, site.auditor),
+]);
+
+async function launch(site: AuditedSite): Promise<void> {
   const disks = Array.from({ length: site.setup.voters }, () => new MemoryFiles());
-  await auditor.expectGood(site.launch('production', { disks, history: new History() }), 'backups-recover');
-  for (const round of rounds) await playRound(site, auditor, round);
-  await repeatDisasters(site, auditor);
+  await site.auditor.expectGood(site.launch('production', { disks, history: new History() }), 'backups-recover');
 }
 
-async function playRound(site: Site, auditor: Auditor, { at, hazards, incident, seed }: Round): Promise<void> {
-  site.tell(`round ${at}`);
-  site.random = Random.of(seed, 'round');
+async function playIncident(site: AuditedSite, { hazards, incident }: Round): Promise<void> {
+  const { auditor } = site;
   const beganMs = site.clock.now;
   const wait = (): Promise<void> => auditor.watch(site.random.below(STEP_MS));
   const undos: (() => void)[] = [];
@@ -64,22 +55,10 @@ async function playRound(site: Site, auditor: Auditor, { at, hazards, incident, 
   await auditor.expectGood(site.production, 'backups-recover');
   await auditor.testPast(beganMs);
   await auditor.testRetention();
+}
+
+async function expectService(site: Site): Promise<void> {
   const { client, fleet, machines, writes } = site.production;
   await writes.expectReadable(machines);
   await expectTolerance(fleet, client, machines);
-}
-
-function resultOf({ clock, clusters, counted, faults, setup }: Site, broken: Violation | null): RunResult {
-  const operations = new Set(clusters.flatMap(({ history }) => history.moments)).size;
-  return {
-    seed: setup.seed,
-    violation: broken && { invariant: broken.invariant, message: broken.message },
-    hash: (clock.events * 31 + operations) >>> 0,
-    simulatedMs: clock.now,
-    events: clock.events,
-    operations,
-    asked: counted.get('restores') ?? 0,
-    faults,
-    counted,
-  };
 }

@@ -1,40 +1,41 @@
 /** Everything in a backup run: one bucket, and the clusters that write to it, all on one clock. */
+
 import type { Archive } from '@understudy/backup';
 import { ReplicatedState } from '@understudy/state-machine';
 import { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
+import { onVirtualTime } from '../machines/virtual-globals.js';
 import { Random } from '../random.js';
-import type { VirtualClock } from '../virtual-clock.js';
+import { BaseSite, type Totals } from '../runs/site.js';
+import { VirtualClock } from '../virtual-clock.js';
 import { BACKUP_URL, Bucket } from './bucket.js';
 import { Cluster, type Image } from './cluster.js';
 import { contentsOfMember } from './contents.js';
-import { type BackupSetup, INTERVAL_MS } from './plan.js';
+import { type BackupPlan, type BackupSetup, INTERVAL_MS } from './plan.js';
+import { withScratchFiles } from './scratch-files.js';
 import { StoreLink } from './store-link.js';
 import { sendRequests } from './workload.js';
 
-export type Trace = ((line: string) => void) | null;
-
 const KEY = Buffer.alloc(32, 'key');
 
-export class Site {
+export class Site extends BaseSite<BackupPlan> {
   readonly bucket: Bucket;
   /** The bucket as a restore reads it. */
   readonly archive: Archive;
   /** Also those that have ended. */
   readonly clusters: Cluster[] = [];
-  readonly faults = new Map<string, number>();
-  readonly counted = new Map<string, number>();
-  /** Each round has its own, so that a failing run can be shrunk. */
-  random: Random;
 
-  constructor(
-    readonly clock: VirtualClock,
-    readonly setup: BackupSetup,
-    private readonly trace: Trace,
-  ) {
-    this.bucket = new Bucket(clock);
-    this.archive = { store: this.bucket, keys: setup.isEncrypted ? [KEY] : [] };
-    this.random = Random.of(setup.seed, 'start');
+  constructor(plan: BackupPlan) {
+    super(plan, new VirtualClock());
+    this.bucket = new Bucket(this.clock);
+    this.archive = { store: this.bucket, keys: plan.setup.isEncrypted ? [KEY] : [] };
+  }
+
+  get totals(): Totals {
+    return {
+      operations: new Set(this.clusters.flatMap(({ history }) => history.moments)).size,
+      asked: this.counted.get('restores') ?? 0,
+    };
   }
 
   get production(): Cluster {
@@ -67,8 +68,8 @@ export class Site {
     return cluster;
   }
 
-  /** Keeps the histories during `run`. A server has no option for that, so `apply` is wrapped, like the timers of Node. */
-  async recording(run: () => Promise<void>): Promise<void> {
+  /** Also records the histories. A server has no option for that, so `apply` is wrapped, like the timers of Node. */
+  simulate(steps: () => Promise<void>): Promise<void> {
     const { apply } = ReplicatedState.prototype;
     const record = this.record.bind(this);
     ReplicatedState.prototype.apply = function (command) {
@@ -76,30 +77,20 @@ export class Site {
       record(this, command.index);
       return result;
     };
-    try {
-      await run();
-    } finally {
-      ReplicatedState.prototype.apply = apply;
-    }
+    return onVirtualTime(this.clock, Random.of(this.setup.seed, 'globals'), async () => {
+      try {
+        await withScratchFiles(steps);
+      } finally {
+        ReplicatedState.prototype.apply = apply;
+        for (const cluster of this.clusters) await cluster.end();
+      }
+    });
   }
 
   /** Advances the time. Throws if a server has failed. */
   async run(ms: number): Promise<void> {
     await this.production.fleet.run(ms);
     for (const { fleet } of this.clusters) fleet.judge();
-  }
-
-  count(what: string): void {
-    this.counted.set(what, (this.counted.get(what) ?? 0) + 1);
-  }
-
-  injected(fault: string, where: string): void {
-    this.faults.set(fault, (this.faults.get(fault) ?? 0) + 1);
-    this.tell(`${fault}: ${where}`);
-  }
-
-  tell(line: string): void {
-    this.trace?.(`${Math.round(this.clock.now)} ${line}`);
   }
 
   private record(state: ReplicatedState, index: number): void {

@@ -34,12 +34,9 @@ export function removeHazards(site: Site): void {
 }
 
 /** The machine reaches no other one. Clients still reach it. */
-export function isolate(site: Site, { name }: Machine): void {
-  for (const other of site.inventory.machines.filter((machine) => machine.name !== name)) {
-    site.fleet.net.silence(name, other.name);
-    site.fleet.net.silence(other.name, name);
-  }
-  site.injected('isolate', name);
+export function isolate(site: Site, machine: Machine): void {
+  site.fleet.cutOff([machine], site.inventory.machines);
+  site.injected('isolate', machine.name);
 }
 
 /** Defects are for machines that might get a vote. A member has been admitted already, whatever its secret is. */

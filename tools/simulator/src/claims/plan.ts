@@ -1,5 +1,7 @@
 /** The plan of a claims run: a fleet, and rounds that each add some hazards and then test one kind of claim. Plain data. */
+
 import { Random } from '../random.js';
+import type { PlannedRound } from '../runs/simulator.js';
 
 /** What makes a machine unable to vote. */
 export const DEFECTS = ['small-memory', 'small-disk', 'small-quota', 'other-secret'] as const;
@@ -34,10 +36,7 @@ export interface ClaimsSetup {
   readonly flags: readonly string[];
 }
 
-export interface Round {
-  /** Its position in the original plan. Rounds run one after the other. */
-  readonly at: number;
-  readonly seed: number;
+export interface Round extends PlannedRound {
   readonly hazards: readonly Hazard[];
   readonly trial: TrialKind;
 }

@@ -2,17 +2,16 @@
  * A run of whole servers that tests what they claim. Each round starts with a healthy fleet, adds hazards, waits until the
  * claims must know of them, and then does what the claims call safe.
  */
-import { withFleet } from '../machines/fleet.js';
-import { METRICS_PORT } from '../machines/http-client.js';
+
 import type { Machine } from '../machines/machine.js';
 import { Random } from '../random.js';
-import type { RunResult } from '../run.js';
-import { Violation, violationOf } from '../violation.js';
+import { eachRound, simulatorOf, traceServers } from '../runs/steps.js';
+import { Violation } from '../violation.js';
 import { addHazard, removeHazards } from './hazards.js';
 import { expectHealth, expectZoneSpread } from './health.js';
 import { STATE_BYTES } from './inventory.js';
-import type { ClaimsPlan, Round, TrialKind } from './plan.js';
-import { Site, type Trace } from './site.js';
+import { claimsPlanOf, type Round, type TrialKind } from './plan.js';
+import { Site } from './site.js';
 import { testAddressReuse } from './trials/address-reuse.js';
 import { testClone } from './trials/clone.js';
 import { testRecovery } from './trials/recovery.js';
@@ -34,40 +33,23 @@ const TRIALS: Readonly<Record<TrialKind, (site: Site) => Promise<void>>> = {
 const WRITE_EVERY_MS = 2_000;
 const BOOTSTRAP_MS = 30_000;
 
-export async function runClaims({ setup, faults: rounds }: ClaimsPlan, trace: Trace = null): Promise<RunResult> {
-  const { deployment, seed, startsAlone } = setup;
-  const voters = startsAlone ? 1 : setup.voters;
-  const flags = [...setup.flags, `--listen-metrics-urls=http://0.0.0.0:${METRICS_PORT}`];
-  const results: RunResult[] = [];
-  await withFleet({ seed, voters, flags, numbered: deployment === 'replicas' }, async (fleet) => {
-    const site = new Site(fleet, setup, trace);
-    results.push(resultOf(site, await play(site, voters, rounds).then(() => null, violationOf)));
-  }).catch((error: unknown) => {
-    // The fleet reports the failure of a machine again at its end.
-    if (results[0]?.violation == null) throw error;
-  });
-  return results[0] as RunResult;
+export const simulator = simulatorOf(claimsPlanOf, Site, [
+  traceServers,
+  bootstrap,
+  writeInBackground,
+  expectHealth,
+  eachRound(playTrial, checkVoters, removeHazards, expectHealth),
+  expectZoneSpread,
+]);
+
+function playTrial(site: Site, { hazards, trial }: Round): Promise<void> {
+  for (const hazard of hazards) addHazard(site, hazard);
+  return TRIALS[trial](site);
 }
 
-async function play(site: Site, initialVoters: number, rounds: readonly Round[]): Promise<void> {
-  traceMembers(site);
-  await bootstrap(site, initialVoters);
-  writeInBackground(site, Random.of(site.setup.seed, 'traffic'));
-  await expectHealth(site);
-  for (const { at, hazards, seed, trial } of rounds) {
-    site.tell(`round ${at}: ${trial}`);
-    site.random = Random.of(seed, 'round');
-    for (const hazard of hazards) addHazard(site, hazard);
-    await TRIALS[trial](site);
-    checkVoters(site);
-    removeHazards(site);
-    await expectHealth(site);
-  }
-  await expectZoneSpread(site);
-}
-
-async function bootstrap(site: Site, initialVoters: number): Promise<void> {
-  const { fleet, inventory, writes } = site;
+async function bootstrap(site: Site): Promise<void> {
+  const { fleet, inventory, setup, writes } = site;
+  const initialVoters = setup.startsAlone ? 1 : setup.voters;
   const [first] = inventory.machines as [Machine];
   fleet.replicas = inventory.machines.length;
   for (const machine of inventory.machines.slice(0, initialVoters)) machine.start();
@@ -80,7 +62,7 @@ async function bootstrap(site: Site, initialVoters: number): Promise<void> {
   inventory.takeImage(first);
 }
 
-function writeInBackground(site: Site, random: Random): void {
+function writeInBackground(site: Site, random = Random.of(site.setup.seed, 'traffic')): void {
   const { running } = site.inventory;
   if (running.length > 0) void site.writes.put(random.pick(running));
   site.fleet.clock.after(WRITE_EVERY_MS, () => writeInBackground(site, random));
@@ -90,32 +72,4 @@ function checkVoters({ inventory }: Site): void {
   for (const [{ name, peer }, defect] of inventory.defects) {
     if (peer?.member.isLearner === false) throw new Violation('honest-verdict', `${name} got a vote, with ${defect}`);
   }
-}
-
-function traceMembers(site: Site): void {
-  const { fleet } = site;
-  site.tell(JSON.stringify(site.setup));
-  fleet.on('ends', ({ name }, why) => site.tell(`${name} exits: ${why}`));
-  fleet.on('peer', ({ node, member }) => {
-    node.on('leader-change', () => node.isLeader && site.tell(`${member.config.name} leads`));
-  });
-  fleet.on('configuration', (machine) => {
-    if (machine === fleet.leader) site.tell(`voters: ${fleet.voters}; learners: ${fleet.learners}`);
-  });
-}
-
-function resultOf({ counted, faults, fleet, setup, writes }: Site, broken: Violation | null): RunResult {
-  const { now, events } = fleet.clock;
-  const operations = writes.acknowledged.size;
-  return {
-    seed: setup.seed,
-    violation: broken && { invariant: broken.invariant, message: broken.message },
-    hash: (events * 31 + operations) >>> 0,
-    simulatedMs: now,
-    events,
-    operations,
-    asked: counted.get('claims') ?? 0,
-    faults,
-    counted,
-  };
 }

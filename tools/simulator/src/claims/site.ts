@@ -1,4 +1,5 @@
 /** What an operator has: machines, and the public API. Claims are read only here, never from the inside of a server. */
+
 import {
   type ClusterState,
   type ClusterStatusResponse,
@@ -8,13 +9,13 @@ import {
   type StandbyEntry,
 } from '@understudy/protocol';
 import { Writes } from '../guarantees/writes.js';
-import type { Fleet } from '../machines/fleet.js';
-import { HttpClient } from '../machines/http-client.js';
+import { Fleet } from '../machines/fleet.js';
+import { HttpClient, METRICS_PORT } from '../machines/http-client.js';
 import type { Machine } from '../machines/machine.js';
 import { expectWithin, type WhyNot } from '../machines/poll.js';
-import { Random } from '../random.js';
+import { FleetSite, type Totals } from '../runs/site.js';
 import { Inventory } from './inventory.js';
-import type { ClaimsSetup } from './plan.js';
+import type { ClaimsPlan } from './plan.js';
 
 export const CLAIMS = [
   'failure-tolerance',
@@ -30,31 +31,27 @@ export const CLAIMS = [
 ] as const;
 export type Claim = (typeof CLAIMS)[number];
 
-export type Trace = ((line: string) => void) | null;
-
 /** Several elections, and requests that time out at machines which have not noticed the failure yet. */
 const SERVES_WITHIN_MS = 20_000;
 
-export class Site {
+export class Site extends FleetSite<ClaimsPlan> {
   readonly client: HttpClient;
   readonly inventory: Inventory;
   readonly writes: Writes;
-  readonly faults = new Map<string, number>();
-  readonly counted = new Map<string, number>();
-  /** Each round has its own, so that a failing run can be shrunk. */
-  random: Random;
   /** Nothing is wrong in this round but what its trial does. */
   isCalm = true;
 
-  constructor(
-    readonly fleet: Fleet,
-    readonly setup: ClaimsSetup,
-    private readonly trace: Trace,
-  ) {
-    this.client = new HttpClient(fleet);
-    this.inventory = new Inventory(fleet, setup);
-    this.writes = new Writes(fleet, this.client);
-    this.random = Random.of(setup.seed, 'start');
+  constructor(plan: ClaimsPlan) {
+    const { deployment, seed, startsAlone, voters } = plan.setup;
+    const flags = [...plan.setup.flags, `--listen-metrics-urls=http://0.0.0.0:${METRICS_PORT}`];
+    super(plan, new Fleet({ seed, voters: startsAlone ? 1 : voters, flags, numbered: deployment === 'replicas' }));
+    this.client = new HttpClient(this.fleet);
+    this.inventory = new Inventory(this.fleet, plan.setup);
+    this.writes = new Writes(this.fleet, this.client);
+  }
+
+  get totals(): Totals {
+    return { operations: this.writes.acknowledged.size, asked: this.counted.get('claims') ?? 0 };
   }
 
   /** Null if no leader answers. */
@@ -116,22 +113,8 @@ export class Site {
 
   /** Counts a claim that was tested, and is true. */
   confirmed(claim: Claim): void {
-    increment(this.counted, 'claims');
+    this.count('claims');
     this.note(`claims: ${claim}`);
-  }
-
-  note(what: string): void {
-    increment(this.counted, what);
-    this.tell(what);
-  }
-
-  injected(fault: string, where: string): void {
-    increment(this.faults, fault);
-    this.tell(`${fault}: ${where}`);
-  }
-
-  tell(line: string): void {
-    this.trace?.(`${Math.round(this.fleet.clock.now)} ${line}`);
   }
 
   private async atAny<T>(call: (machine: Machine) => Promise<T | null>): Promise<T | null> {
@@ -148,8 +131,4 @@ export function namesOf(machines: readonly { readonly name: string }[]): string 
     .map(({ name }) => name)
     .sort()
     .join(', ');
-}
-
-function increment(counts: Map<string, number>, name: string): void {
-  counts.set(name, (counts.get(name) ?? 0) + 1);
 }

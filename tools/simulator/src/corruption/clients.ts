@@ -2,6 +2,7 @@
  * The clients of a corruption run. Their writes and watches need old values, which a restart takes out of the cache. Each
  * value follows from its key and version, and each revision has one change, so every answer can be checked.
  */
+
 import { CompareResult, CompareTarget } from '@understudy/mvcc';
 import {
   CompactionRequest,
@@ -20,7 +21,8 @@ import {
   WatchService,
 } from '@understudy/protocol';
 import type { Writes } from '../guarantees/writes.js';
-import { HungUp, type Machine, type Peer } from '../machines/machine.js';
+import { HungUp } from '../machines/base-machine.js';
+import type { Machine, Peer } from '../machines/machine.js';
 import type { Random } from '../random.js';
 
 export const KEYS = 150;

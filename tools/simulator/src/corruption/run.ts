@@ -8,17 +8,16 @@ import { RangeRequest } from '@understudy/protocol';
 import { expectTolerance } from '../guarantees/tolerance.js';
 import { Writes } from '../guarantees/writes.js';
 import { DirectClient } from '../machines/direct-client.js';
-import { type Fleet, withFleet } from '../machines/fleet.js';
+import { Fleet } from '../machines/fleet.js';
 import type { Machine, Peer } from '../machines/machine.js';
 import { Random } from '../random.js';
-import type { RunResult } from '../run.js';
-import { Violation, violationOf } from '../violation.js';
+import { FleetSite, type Totals } from '../runs/site.js';
+import { simulatorOf } from '../runs/steps.js';
+import { Violation } from '../violation.js';
 import { Clients, KEYS } from './clients.js';
 import { Corrupter } from './corrupter.js';
-import { type CorruptionFault, type CorruptionPlan, FAULTS_MS } from './plan.js';
+import { type CorruptionFault, type CorruptionPlan, corruptionPlanOf, FAULTS_MS } from './plan.js';
 import { isVersion, StateOnDisk } from './state-on-disk.js';
-
-type Trace = ((line: string) => void) | null;
 
 const STEP_MS = 250;
 const COMPACTION_STEPS = 20;
@@ -28,79 +27,46 @@ const LIVENESS_MS = 180_000;
 /** The log is too short to rebuild a state. */
 const FLAGS = ['--snapshot-count=20', '--snapshot-catchup-entries=15'];
 
-export async function runCorruption(plan: CorruptionPlan, trace: Trace = null): Promise<RunResult> {
-  const { seed, voters, scrubIntervalMs } = plan.setup;
-  const results: RunResult[] = [];
-  await withFleet({ seed, voters, flags: [...FLAGS, `--scrub-interval=${scrubIntervalMs}ms`] }, async (fleet) => {
-    results.push(await new CorruptionRun(fleet, plan, trace).go());
-  }).catch((error: unknown) => {
-    // The fleet reports the failure of a machine again at its end.
-    if (results[0]?.violation == null) throw error;
-  });
-  return results[0] as RunResult;
-}
-
-class CorruptionRun {
-  private readonly random: Random;
-  private readonly writes: Writes;
+class Site extends FleetSite<CorruptionPlan> {
+  readonly writes: Writes;
   private readonly clients: Clients;
   private readonly corrupter: Corrupter;
-  private readonly faults = new Map<string, number>();
-  private readonly counted = new Map<string, number>();
   private readonly followed = new WeakSet<Peer>();
-  private violation: Violation | null = null;
   private steps = 0;
 
-  constructor(
-    private readonly fleet: Fleet,
-    private readonly plan: CorruptionPlan,
-    private readonly trace: Trace,
-  ) {
-    this.random = Random.of(plan.setup.seed, 'clients');
-    this.writes = new Writes(fleet, new DirectClient(fleet));
+  constructor(plan: CorruptionPlan) {
+    const { seed, voters, scrubIntervalMs } = plan.setup;
+    super(plan, new Fleet({ seed, voters, flags: [...FLAGS, `--scrub-interval=${scrubIntervalMs}ms`] }));
+    this.random = Random.of(seed, 'clients');
+    this.writes = new Writes(this.fleet, new DirectClient(this.fleet));
     this.clients = new Clients(this.random, this.writes, (text) => this.fail('right-answers', text));
-    this.corrupter = new Corrupter(fleet.add(plan.setup.voters));
+    this.corrupter = new Corrupter(this.fleet.add(voters));
   }
 
-  async go(): Promise<RunResult> {
-    const broken = await this.play().then(() => null, violationOf);
-    const { faults, counted, steps } = this;
-    const { now, events } = this.fleet.clock;
-    const { answers } = this.clients;
-    const violation = broken && { invariant: broken.invariant, message: broken.message };
-    const hash = (events * 31 + answers) >>> 0;
-    return {
-      seed: this.plan.setup.seed,
-      violation,
-      hash,
-      simulatedMs: now,
-      events,
-      operations: answers,
-      asked: steps,
-      faults,
-      counted,
-    };
+  get totals(): Totals {
+    return { operations: this.clients.answers, asked: this.steps };
   }
 
-  private async play(): Promise<void> {
+  async bootstrap(): Promise<void> {
     const { fleet, clients, random } = this;
-    const { clock, machines } = fleet;
-    for (const machine of machines) machine.start();
+    for (const machine of fleet.machines) machine.start();
     await fleet.run(SETTLE_MS);
-    for (let n = 0; n < KEYS; n++) await fleet.done(clients.update(random.pick(machines), n));
+    for (let n = 0; n < KEYS; n++) await fleet.done(clients.update(random.pick(fleet.machines), n));
     await fleet.run(SETTLE_MS);
+  }
+
+  async serveUnderFaults(): Promise<void> {
+    const { clients, random } = this;
+    const { clock, machines } = this.fleet;
     for (const fault of this.plan.faults) clock.after(fault.at, () => this.inject(fault));
     for (const endMs = clock.now + FAULTS_MS + SETTLE_MS; clock.now < endMs; await this.step()) {
       void clients.update(random.pick(machines));
       void clients.read(random.pick(machines));
       if (this.steps % COMPACTION_STEPS === 0) void clients.compact(random.pick(machines));
     }
-    await this.converge();
-    await this.writes.expectReadable(machines);
-    await expectTolerance(fleet, new DirectClient(fleet), machines);
   }
 
-  private async converge(): Promise<void> {
+  async converge(): Promise<void> {
     const { fleet, clients } = this;
     const untilMs = fleet.clock.now + LIVENESS_MS;
     for (let unrest = this.unrest(); unrest !== null; unrest = this.unrest()) {
@@ -145,7 +111,6 @@ class CorruptionRun {
       this.on(machine, (peer) => this.holdReader(peer));
     }
     await this.fleet.run(STEP_MS);
-    if (this.violation !== null) throw this.violation;
   }
 
   /** These readers overlap, so there is never a moment without one. */
@@ -178,14 +143,14 @@ class CorruptionRun {
     }
     if (records !== view.sum.records)
       this.fail('intact-copies', `member ${id} exports ${records} of ${view.sum.records} records`);
-    add(this.counted, 'exports verified');
+    this.count('exports verified');
   }
 
   private follow({ name, peer }: Machine): void {
     if (peer === null || this.followed.has(peer)) return;
     this.followed.add(peer);
     const note = (what: string, count = 1): void => {
-      add(this.counted, what, count);
+      this.count(what, count);
       this.tell(`${name}: ${what}: ${count}`);
     };
     if (peer.log.verdict === 'recovering') this.fail('log-kept', `${name} has given up entries that were intact`);
@@ -203,8 +168,7 @@ class CorruptionRun {
       if (fault.target !== 'all' && fault.target !== position) continue;
       if ('seed' in fault && !this.corrupter.corrupt(machine, fault.kind, Random.of(fault.seed, machine.name)))
         continue;
-      add(this.faults, fault.kind);
-      this.tell(`${fault.kind} on ${machine.name}`);
+      this.injected(fault.kind, machine.name);
       if ('ms' in fault) this.interrupt(machine, fault);
       else if (fault.kind === 'export') this.on(machine, (peer) => this.checkExport(peer));
       else if (fault.kind === 'defragment') this.on(machine, ({ state }) => state.defragment());
@@ -212,16 +176,11 @@ class CorruptionRun {
   }
 
   private interrupt(machine: Machine, { kind, ms }: Extract<CorruptionFault, { ms: number }>): void {
-    const { clock, net, machines } = this.fleet;
+    const { clock, net } = this.fleet;
     clock.after(ms, () => (kind === 'isolate' ? net.heal() : machine.start()));
     if (kind === 'stop') machine.stop();
     else if (kind !== 'isolate') machine.kill({ power: kind === 'kill' });
-    else {
-      for (const { name } of machines.filter((other) => other !== machine)) {
-        net.silence(name, machine.name);
-        net.silence(machine.name, name);
-      }
-    }
+    else this.fleet.cutOff([machine]);
   }
 
   /** The work may fail: the member may be down or corrupt. */
@@ -230,14 +189,14 @@ class CorruptionRun {
   }
 
   private fail(invariant: string, text: string): void {
-    this.violation ??= new Violation(invariant, text);
-  }
-
-  private tell(line: string): void {
-    this.trace?.(`${Math.round(this.fleet.clock.now)} ${line}`);
+    this.fleet.violated(new Violation(invariant, text));
   }
 }
 
-function add(counts: Map<string, number>, name: string, count = 1): void {
-  counts.set(name, (counts.get(name) ?? 0) + count);
-}
+export const simulator = simulatorOf(corruptionPlanOf, Site, [
+  (site) => site.bootstrap(),
+  (site) => site.serveUnderFaults(),
+  (site) => site.converge(),
+  ({ fleet, writes }) => writes.expectReadable(fleet.machines),
+  ({ fleet }) => expectTolerance(fleet, new DirectClient(fleet), fleet.machines),
+]);

@@ -1,26 +1,30 @@
 /** The copies of an app behind one name, and the invariants that are checked while time passes. */
+
 import type { MemoryFiles } from '@understudy/store/testing';
 import { recoverInPlace } from '../disasters/offline.js';
 import { Writes } from '../guarantees/writes.js';
-import type { Fleet } from '../machines/fleet.js';
+import { Fleet } from '../machines/fleet.js';
 import { HttpClient } from '../machines/http-client.js';
 import type { Machine } from '../machines/machine.js';
 import { ofThisProcess } from '../machines/virtual-process.js';
 import { Random } from '../random.js';
+import { FleetSite, type Totals } from '../runs/site.js';
 import { Violation } from '../violation.js';
 import { App } from './app.js';
-import type { GenerationsSetup } from './plan.js';
+import type { GenerationsPlan } from './plan.js';
 
-export type Trace = ((line: string) => void) | null;
-
+const FLAGS = [
+  '--policy=activeSize=3 stabilizationTime=500ms standbySyncInterval=1s failoverAfter=5s removeDelay=60s learnerStall=60s maxAutoRemovals=9 removalWindow=60s',
+  '--standby-mode=forward',
+  '--heartbeat-interval=200',
+];
 const NAME_URL = 'http://app.test:2380';
 const STEP_MS = 100;
 const LOOK_MS = 500;
 /** The chance of a power cut just before, and again just after, a survivor's data is recovered. */
 const CRASH = 0.2;
 
-export class Deployment {
-  random: Random;
+export class Deployment extends FleetSite<GenerationsPlan> {
   readonly writes: Writes;
   apps: App[] = [];
   /** Running machines that the name does not list. */
@@ -29,19 +33,20 @@ export class Deployment {
   answer: ((asker: Machine) => string[]) | null = null;
   /** The name has hidden running machines for too long, so two clusters may serve until they meet. */
   maySplit = false;
-  readonly counted = new Map<string, number>();
   readonly client: HttpClient;
   /** They use the system's disk, so virtual time stands still for them. */
   private readonly recoveries: { readonly machine: Machine; readonly done: () => void }[] = [];
 
-  constructor(
-    readonly fleet: Fleet,
-    readonly setup: GenerationsSetup,
-    private readonly trace: Trace,
-  ) {
-    this.random = Random.of(setup.seed, 'deployment');
-    this.client = new HttpClient(fleet);
-    this.writes = new Writes(fleet, this.client);
+  constructor(plan: GenerationsPlan) {
+    const { seed } = plan.setup;
+    super(plan, new Fleet({ seed, voters: 1, flags: FLAGS }));
+    this.random = Random.of(seed, 'deployment');
+    this.client = new HttpClient(this.fleet);
+    this.writes = new Writes(this.fleet, this.client);
+  }
+
+  get totals(): Totals {
+    return { operations: this.writes.acknowledged.size, asked: this.writes.acknowledged.size };
   }
 
   get machines(): Machine[] {
@@ -51,15 +56,6 @@ export class Deployment {
   /** In random order. */
   get voters(): Machine[] {
     return this.random.shuffled(this.machines.filter(({ peer }) => peer?.member.isLearner === false));
-  }
-
-  tell(line: string): void {
-    this.trace?.(`${this.fleet.clock.now} ${line}`);
-  }
-
-  count(what: string): void {
-    this.tell(what);
-    this.counted.set(what, (this.counted.get(what) ?? 0) + 1);
   }
 
   /** Starts a copy at a new address. */
@@ -80,7 +76,7 @@ export class Deployment {
       leases: () => app.leases,
       onChange: ({ cause, lost }) => {
         app.losses.push(lost);
-        this.count(`event: ${cause}, ${lost}`);
+        this.note(`event: ${cause}, ${lost}`);
       },
       recover: () => new Promise<void>((resolve) => this.recoveries.push({ machine, done: ofThisProcess(resolve) })),
     };
@@ -147,12 +143,7 @@ export class Deployment {
 
   cutOff(side: readonly Machine[], rest: readonly Machine[] = this.machines): void {
     this.tell(`${side.map(({ name }) => name)} are cut off`);
-    for (const { name } of rest.filter((machine) => !side.includes(machine))) {
-      for (const other of side) {
-        this.fleet.net.silence(name, other.name);
-        this.fleet.net.silence(other.name, name);
-      }
-    }
+    this.fleet.cutOff(side, rest);
   }
 
   async run(ms: number): Promise<void> {
@@ -196,7 +187,7 @@ export class Deployment {
     const crashesBefore = this.random.chance(CRASH);
     if (!crashesBefore) await recoverInPlace(machine);
     if (!crashesBefore && !this.random.chance(CRASH)) return this.fleet.clock.after(0, done);
-    this.count('crash at the start of a generation');
+    this.note('crash at the start of a generation');
     machine.kill({ power: false });
     machine.start();
   }

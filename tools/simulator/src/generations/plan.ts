@@ -1,5 +1,7 @@
 /** The plan of a generations run: the copies of an app, and one incident after another. Plain data. */
+
 import { Random } from '../random.js';
+import type { PlannedRound } from '../runs/simulator.js';
 
 const REPEATABLE = [
   'majority-lost',
@@ -28,9 +30,13 @@ export interface GenerationsSetup {
   readonly ttlSeconds: number;
 }
 
+export interface Round extends PlannedRound {
+  readonly incident: Incident;
+}
+
 export interface GenerationsPlan {
   readonly setup: GenerationsSetup;
-  readonly faults: readonly { readonly at: number; readonly seed: number; readonly incident: Incident }[];
+  readonly faults: readonly Round[];
 }
 
 const ROUNDS = 5;
@@ -46,7 +52,7 @@ export function generationsPlanOf(seed: number): GenerationsPlan {
     goneAfterMs: random.pick([10_000, 30_000]),
     ttlSeconds: random.pick([3, 10, 30]),
   };
-  const faults: GenerationsPlan['faults'][number][] = Array.from({ length: ROUNDS }, (_, at) => ({
+  const faults: Round[] = Array.from({ length: ROUNDS }, (_, at) => ({
     at,
     seed: random.word(),
     incident: random.pick([...REPEATABLE, 'majority-lost'] as const),

@@ -12,6 +12,7 @@ import { DirectClient } from '../machines/direct-client.js';
 import { type Fleet, type FleetOptions, withFleet } from '../machines/fleet.js';
 import { Random } from '../random.js';
 import type { RunResult } from '../run.js';
+import type { Simulator, Trace } from '../runs/simulator.js';
 import { Violation, violationOf } from '../violation.js';
 import { addMachines } from './add-machines.js';
 import { growOld } from './ageing.js';
@@ -39,8 +40,6 @@ export interface LifePlan {
   readonly faults: readonly LifeFault[];
 }
 
-type Trace = (line: string) => void;
-
 const LOOK_MS = 250;
 const LIVENESS_MS = 120_000;
 const WATCHERS = 3;
@@ -50,12 +49,14 @@ const SETTLED_MS = 2 * ELECTION_TIMEOUT_MS;
 const CHECKPOINTS_VERSION = 2;
 const SERVE_MS = 10_000;
 
-export function lifeOf(seed: number): LifePlan {
+export const simulator: Simulator<LifePlan> = { planOf: lifeOf, run: live };
+
+function lifeOf(seed: number): LifePlan {
   const setup = lifeSetupOf(seed);
   return { setup, faults: lifeScheduleOf(setup) };
 }
 
-export async function live(plan: LifePlan, trace: Trace | null = null): Promise<RunResult> {
+async function live(plan: LifePlan, trace: Trace | null = null): Promise<RunResult> {
   const { age, disaster, flags, founding, numbered = false, seed, voters } = plan.setup;
   const options: FleetOptions = { seed, voters, flags, founding, numbered };
   const results: RunResult[] = [];

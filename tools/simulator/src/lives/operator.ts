@@ -2,9 +2,11 @@
  * An operator who changes the fleet by commands to the leader, like the command line tool: repeated for a while if
  * there is no leader, and given up if the cluster refuses.
  */
+
 import type { MemberRecord } from '@understudy/state-machine';
+import { HungUp } from '../machines/base-machine.js';
 import type { Fleet } from '../machines/fleet.js';
-import { HungUp, type Machine, type Peer } from '../machines/machine.js';
+import type { Machine, Peer } from '../machines/machine.js';
 import type { Command } from './fault.js';
 import type { Losses } from './losses.js';
 import type { Promises } from './promises.js';

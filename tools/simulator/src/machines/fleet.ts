@@ -1,26 +1,16 @@
-/**
- * Many machines on virtual time, each with a whole server. The fleet decides nothing: it starts and ends processes,
- * advances the time, and reports the state of the cluster.
- */
-import { EventEmitter } from 'node:events';
+/** A fleet of whole servers. It decides nothing: it adds machines, and reports the state of their cluster. */
+
 import { promisify } from 'node:util';
 import type { ClusterView, Plan } from '@understudy/membership';
 import { type ConfState, EntryType } from '@understudy/raft-core';
 import type { LeaderChange } from '@understudy/raft-node';
 import type { Config, ReplicaSet } from '@understudy/server';
 import { WsTransport } from '@understudy/server/testing';
-import { Random } from '../random.js';
-import type { Violation } from '../violation.js';
-import { VirtualClock } from '../virtual-clock.js';
+import type { VirtualClock } from '../virtual-clock.js';
+import { BaseFleet } from './base-fleet.js';
 import { clientUrl, type Founding, firstConfig, peerUrl } from './first-flags.js';
 import { Machine, type Peer } from './machine.js';
-import { Net } from './net/net.js';
-import { advance, onVirtualTime } from './virtual-globals.js';
-import { ofThisProcess } from './virtual-process.js';
 
-/** A condition is checked a thousand times within its time limit, but not more often than this. */
-const MIN_LOOK_MS = 20;
-const LOOKS = 1_000;
 const WATCH_MS = 500;
 /** More than any log here has. */
 const LOG_BYTES = 64 * 1024 * 1024;
@@ -43,22 +33,11 @@ export interface MachineOptions {
   readonly standbyOnly?: boolean;
 }
 
-/** Runs code with the fleet's clocks and timers. An error of a machine becomes an error of this call. */
+/** Runs code on a new fleet, with its clocks and timers. */
 export async function withFleet(options: FleetOptions, run: (fleet: Fleet) => Promise<void>): Promise<void> {
   const fleet = new Fleet(options);
   const restore = reportDeaths(fleet);
-  try {
-    await onVirtualTime(fleet.clock, fleet.random, async () => {
-      try {
-        await run(fleet);
-        fleet.judge();
-      } finally {
-        await fleet.end();
-      }
-    });
-  } finally {
-    restore();
-  }
+  await fleet.simulate(() => run(fleet)).finally(restore);
 }
 
 /**
@@ -96,26 +75,16 @@ export interface FleetEvents {
   ends: [Machine, why: string];
 }
 
-export class Fleet extends EventEmitter<FleetEvents> {
-  readonly random: Random;
-  readonly net: Net;
-  readonly machines: Machine[] = [];
+export class Fleet extends BaseFleet<Machine, FleetEvents> {
   /** How many replicas are wanted; null while that is unknown. */
   replicas: number | null = null;
   private readonly options: FleetOptions;
   private readonly byUrl = new Map<string, Machine>();
   private readonly configs = new Map<boolean, Config>();
-  private failure: unknown = null;
 
-  /** Fleets that share a clock have separate networks, with the same addresses. */
-  constructor(
-    options: FleetOptions,
-    readonly clock = new VirtualClock(),
-  ) {
-    super();
+  constructor(options: FleetOptions, clock?: VirtualClock) {
+    super(options.seed ?? 1, clock);
     this.options = options;
-    this.random = Random.of(options.seed ?? 1, 'fleet');
-    this.net = new Net(this.clock, Random.of(options.seed ?? 1, 'net'));
   }
 
   /** Null unless the machines are numbered. */
@@ -158,56 +127,6 @@ export class Fleet extends EventEmitter<FleetEvents> {
     return this.byUrl.get(url);
   }
 
-  /** A timer of the calling process. */
-  pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.clock.after(ms, ofThisProcess(resolve)));
-  }
-
-  /** A machine has failed, which ends the run. */
-  failed(machine: Machine, error: unknown): void {
-    this.failure ??= new Error(`${machine.name} fails at ${this.clock.now} ms`, { cause: error });
-  }
-
-  /** A check in the background has found a violation, which ends the run. */
-  violated(violation: Violation): void {
-    this.failure ??= violation;
-  }
-
-  judge(): void {
-    if (this.failure !== null) throw this.failure;
-  }
-
-  /** Kills every process, and closes the network. */
-  async end(): Promise<void> {
-    for (const machine of this.machines) machine.kill();
-    await this.net.end();
-  }
-
-  async run(ms: number): Promise<void> {
-    await advance(this.clock, this.clock.now + ms);
-    this.judge();
-  }
-
-  /** Runs until the condition is true; throws if that takes longer than `withinMs`. */
-  async until(what: string, withinMs: number, holds: () => boolean): Promise<void> {
-    const lookMs = lookWithin(withinMs);
-    const untilMs = this.clock.now + withinMs;
-    while (!holds()) {
-      if (this.clock.now >= untilMs) throw new Error(`not so within ${withinMs} ms: ${what}; ${this.describe()}`);
-      await this.run(lookMs);
-    }
-  }
-
-  /** Runs for `ms`; throws as soon as the condition is false. */
-  async always(what: string, ms: number, holds: () => boolean): Promise<void> {
-    const lookMs = lookWithin(ms);
-    const untilMs = this.clock.now + ms;
-    while (this.clock.now < untilMs) {
-      if (!holds()) throw new Error(`not so at ${this.clock.now} ms: ${what}; ${this.describe()}`);
-      await this.run(lookMs);
-    }
-  }
-
   /** From now on, the run fails if the condition is false while there is a leader. */
   watch(what: string, holds: () => boolean): void {
     const look = (): void => {
@@ -216,17 +135,6 @@ export class Fleet extends EventEmitter<FleetEvents> {
       if (this.failure === null) this.clock.after(WATCH_MS, look);
     };
     look();
-  }
-
-  /** Advances the time until the work is done. */
-  async done<T>(work: Promise<T>, withinMs = 20_000): Promise<T> {
-    let over = false;
-    const settled = (): void => {
-      over = true;
-    };
-    work.then(settled, settled);
-    await this.until('a command is over', withinMs, () => over);
-    return work;
   }
 
   peers(): Peer[] {
@@ -352,10 +260,6 @@ function activityOf({ peer, refusal, running, standby }: Machine): string {
   if (peer !== null) return peer.node.isLeader ? 'leads' : 'is a peer';
   if (standby !== null) return 'stands by';
   return running ? 'runs' : 'is down';
-}
-
-function lookWithin(ms: number): number {
-  return Math.max(MIN_LOOK_MS, ms / LOOKS);
 }
 
 /** By their numbers. */

@@ -2,6 +2,7 @@
  * One machine: its disk and its server. The server is the whole `@understudy/server`, on the disk, the network and the
  * time of the simulation.
  */
+
 import type { ObjectStore } from '@understudy/backup';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import {
@@ -14,42 +15,23 @@ import {
   startServer,
 } from '@understudy/server';
 import type { OpenMember, OpenServices, PeerMode, StandbyLoop, StandbyMode } from '@understudy/server/testing';
-import { MemoryFile, MemoryFiles } from '@understudy/store/testing';
-import { Drive } from './drive.js';
+import type { MemoryFiles } from '@understudy/store/testing';
+import { BaseMachine, RESTART_MS } from './base-machine.js';
 import type { Fleet } from './fleet.js';
 import { environmentOf } from './virtual-environment.js';
-import { COMMON_CLOCKS, VirtualProcess } from './virtual-process.js';
+import type { VirtualProcess } from './virtual-process.js';
 
-const LATENCY_MS = 1;
-/** After a process has ended because of its drive. */
-const RESTART_MS = 500;
 /** After a server has refused its data directory. */
 const RETRY_MS = 3_000;
-/** The share of calls to a paused process that it reads before the messages of its peers. */
-const OVERTAKES = 0.5;
 /** The errors that a server explains to its operator. */
 const REFUSALS = ['ConfigError', 'MemberRejectedError'];
-const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
 const logger = createLogger('simulated', 'silent', 'json');
 
 /** A server as a member, with its services. */
 export type Peer = OpenMember & Pick<OpenServices, 'dispatcher' | 'ladder' | 'member'>;
 
-/** The connection ended without an answer. */
-export class HungUp extends Error {
-  override readonly name = 'HungUp';
-
-  constructor(machine: string) {
-    super(`${machine} hung up`);
-  }
-}
-
-export class Machine {
-  /** Unique in the fleet. A machine that takes over a member's disk may run with that member's `--name`. */
-  readonly name: string;
-  files = new MemoryFiles();
-  readonly drive = new Drive();
+export class Machine extends BaseMachine<RunningServer> {
   /** What its next process has for the state; by default far more than a run needs. */
   memoryLimit = { heapBytes: 2 ** 31, totalBytes: 2 ** 32 };
   peer: Peer | null = null;
@@ -68,10 +50,6 @@ export class Machine {
   awaySinceMs: number | null = 0;
   /** When its last pause ended. */
   resumedAtMs = 0;
-  /** What `performance.now()` shows when its process starts; null for the clock that all share. */
-  uptimeMs: number | null = null;
-  /** What `Date.now()` shows at the beginning of the run. */
-  epochMs = COMMON_CLOCKS.epochMs;
   /** Its server may refuse to run, if it says why: some directory was emptied or replaced. */
   mayRefuse = false;
   /** Why its last process has refused to run; null if it has not. */
@@ -81,33 +59,13 @@ export class Machine {
   /** The addresses that its name server has for any name; null if it has none. */
   resolveName: (() => readonly string[]) | null = null;
   generations: ServerDeps['generations'];
-  private boots = 0;
-  /** A kill also ends the attempts of the service manager to start the server again. */
-  private kills = 0;
   private stillSinceMs = 0;
-  private process: VirtualProcess | null = null;
-  /** Null until it has started. */
-  private server: RunningServer | null = null;
-  private stopping = false;
-  /** To be started as soon as it has stopped. */
-  private startsAgain = false;
-  /** Waiting external calls, as functions that end them without an answer. */
-  private readonly calls = new Set<() => void>();
 
   constructor(
-    private readonly fleet: Fleet,
+    protected override readonly fleet: Fleet,
     public config: Config,
   ) {
-    this.name = config.name;
-  }
-
-  get running(): boolean {
-    return this.process !== null;
-  }
-
-  /** The code that runs now is that of its process. */
-  get isCurrent(): boolean {
-    return this.process !== null && this.process === VirtualProcess.current;
+    super(fleet, config.name);
   }
 
   /** Its process is stopping, or its member has failed. */
@@ -137,28 +95,13 @@ export class Machine {
     return [...join, ...[...initialCluster, ...members].flatMap(({ peerUrls }) => peerUrls)];
   }
 
-  /** The host name of its address. */
   get hostName(): string {
     return new URL(this.config.advertisePeerUrls[0] as string).hostname;
   }
 
-  start(): void {
-    if (this.process !== null) {
-      this.startsAgain = this.stopping;
-      return;
-    }
-    const { now } = this.fleet.clock;
-    const monotonicMs = this.uptimeMs === null ? 0 : this.uptimeMs - now;
-    const process = new VirtualProcess(this.name, { monotonicMs, epochMs: this.epochMs });
-    this.process = process;
-    this.startedAtMs = now;
-    this.fleet.net.place(this.name, this.hostName);
+  protected launch(process: VirtualProcess): void {
+    this.startedAtMs = this.fleet.clock.now;
     const { drive, files, memoryLimit } = this;
-    drive.failedWrite = false;
-    drive.logWaitsSinceMs = null;
-    // The file is never synced, so a power cut takes it.
-    if (files.get(BOOT_ID) === undefined)
-      files.set(BOOT_ID, new MemoryFile(Buffer.from(`${++this.boots}`.padStart(32, '0'))));
     const environment = environmentOf(process, {
       clock: this.fleet.clock,
       net: this.fleet.net,
@@ -175,7 +118,7 @@ export class Machine {
       const optional = { ...(replicaSet && { replicaSet }), ...(generations && { generations }) };
       startServer({ logger, environment, onMode, ...optional }, this.config).then(
         (server) => {
-          this.server = server;
+          this.program = server;
           void server.ended.then((end) => this.ended(end));
         },
         (error: unknown) => this.failed(error),
@@ -183,84 +126,42 @@ export class Machine {
     });
   }
 
-  /** Stops the server, as a signal does. One that is still starting is killed. */
-  stop(): void {
-    const { server } = this;
-    this.stopping = server !== null;
-    if (server === null) this.kill();
-    else this.happens(() => void server.stop());
-  }
-
   /** Hands over, and stops if that succeeds. */
   leave(): void {
     this.stopping = true;
-    this.happens(() => void (this.server as ListeningServer | null)?.leave());
+    this.happens(() => void (this.program as ListeningServer | null)?.leave());
   }
 
-  /** Ends the process at once. Without power, unsynced data is lost, and no connection is closed. */
-  kill({ power = true } = {}): void {
-    const { process } = this;
-    this.kills++;
-    if (process === null) return;
+  override kill({ power = true } = {}): void {
     this.applied = this.peer?.state.applied ?? this.applied;
-    process.end();
-    if (power) {
-      this.files.closeAll();
-      this.fleet.net.closeAll(process);
-      for (const hungUp of this.calls) hungUp();
-    } else {
-      this.files.crash((unsynced) => this.fleet.random.integer(0, unsynced));
-      this.fleet.net.unplug(this.name);
-    }
-    this.calls.clear();
-    this.process = null;
-    this.server = null;
-    this.stopping = false;
-    this.startsAgain = false;
+    super.kill({ power });
     this.startedAtMs = null;
     this.awaySinceMs ??= this.fleet.clock.now;
     this.peer = null;
     this.standby = null;
   }
 
-  /** Kills the process. Its service manager restarts it after `downMs`, unless it is stopped or killed meanwhile. */
-  crash(downMs: number, { power = true } = {}): void {
-    this.kill({ power });
-    const { kills } = this;
-    this.fleet.clock.after(downMs, () => kills === this.kills && this.start());
-  }
-
-  /** Ends the process; everything on the disk is lost, or replaced by these files. */
-  wipe(files = new MemoryFiles()): void {
-    this.kill();
-    this.files = files;
-    this.drive.fullSinceMs = null;
+  override wipe(files?: MemoryFiles): void {
+    super.wipe(files);
     this.memberId = 0;
     this.refusal = null;
     // The flags of the founding have its former address.
     if (this.hostName !== this.name) this.config = { ...this.config, initialCluster: [], join: this.knownUrls };
   }
 
-  /** Pauses the process: after `resume`, it first handles everything that arrived meanwhile. */
-  pause(): void {
+  override pause(): void {
     if (this.process?.standsStill !== false) return;
-    this.process.pause();
+    super.pause();
     this.stillSinceMs = this.fleet.clock.now;
     this.awaySinceMs ??= this.stillSinceMs;
   }
 
-  resume(): void {
+  override resume(): void {
     if (this.process?.standsStill !== true) return;
     this.stoodStillMs += this.fleet.clock.now - this.stillSinceMs;
     this.resumedAtMs = this.fleet.clock.now;
     if (this.peer !== null) this.awaySinceMs = null;
-    this.process.resume((work) => this.fleet.clock.after(0, work));
-  }
-
-  /** Moves the wall clock, also for a running process. The monotonic clock is not affected. */
-  stepClock(byMs: number): void {
-    this.epochMs += byMs;
-    if (this.process !== null) this.process.clocks = { ...this.process.clocks, epochMs: this.epochMs };
+    super.resume();
   }
 
   /** The machine has another host name from its next start on. */
@@ -274,45 +175,15 @@ export class Machine {
     };
   }
 
-  /** Reads something of the server that depends on its clocks. */
-  inspect<T>(read: () => T): T {
-    return this.process === null ? read() : this.process.inspect(read);
-  }
-
   /** What a program that embeds the server is told. Never settles if the process ends first. */
   whyNotReady(): Promise<string | null> {
     // The cast is sound: both forms of `startServer` return the same object.
-    const server = this.server as ListeningServer | null;
+    const server = this.program as ListeningServer | null;
     return new Promise((resolve) => this.happens(() => resolve(server?.whyNotReady() ?? 'starting')));
   }
 
-  /** An external call. Rejects if the machine does not answer, or ends first. */
   call<T>(work: (peer: Peer) => Promise<T>): Promise<T> {
-    const { clock } = this.fleet;
-    return new Promise<T>((resolve, reject) => {
-      const hungUp = (): void => clock.after(LATENCY_MS, () => reject(new HungUp(this.name)));
-      if (this.process === null) return hungUp();
-      this.calls.add(hungUp);
-      const first = this.process.standsStill && this.fleet.random.chance(OVERTAKES);
-      const answer = (settle: () => void): void => {
-        this.calls.delete(hungUp);
-        // This is no longer an event of the machine.
-        clock.after(LATENCY_MS, settle);
-      };
-      this.happens(() => {
-        if (this.peer === null) return answer(() => reject(new HungUp(this.name)));
-        work(this.peer).then(
-          (result) => answer(() => resolve(result)),
-          (error: unknown) => answer(() => reject(error)),
-        );
-      }, first);
-    });
-  }
-
-  /** Runs external events as events of the machine's process. */
-  private happens(work: () => void, first = false): void {
-    const { process } = this;
-    if (process !== null) this.fleet.clock.after(0, () => process.run(work, first));
+    return this.request(() => this.peer && work(this.peer));
   }
 
   private ended(end: ServerEnd): void {
@@ -337,12 +208,6 @@ export class Machine {
     if (refuses) this.refusal = message;
     this.fleet.emit('ends', this, message);
     this.happens(() => this.crash(refuses ? RETRY_MS : RESTART_MS));
-  }
-
-  private stopped(): void {
-    const { startsAgain } = this;
-    this.kill();
-    if (startsAgain) this.start();
   }
 
   private begins(mode: PeerMode | StandbyMode): void {

@@ -1,4 +1,4 @@
-/** The environment of a simulated server: a disk in memory and the simulated network, both on virtual time. */
+/** The environment of a simulated process: a disk in memory and the simulated network, both on virtual time. */
 import type { LookupFunction } from 'node:net';
 import type { ObjectStore } from '@understudy/backup';
 import type { Memory } from '@understudy/mvcc';
@@ -13,10 +13,10 @@ interface Hardware {
   readonly clock: VirtualClock;
   readonly drive: Drive;
   readonly files: MemoryFiles;
-  readonly memoryLimit: Memory;
+  readonly memoryLimit?: Memory;
   readonly net: Net;
-  readonly openBackupStore: (() => ObjectStore) | null;
-  readonly resolveName: (() => readonly string[]) | null;
+  readonly openBackupStore?: (() => ObjectStore) | null;
+  readonly resolveName?: (() => readonly string[]) | null;
 }
 
 export function environmentOf(
@@ -34,7 +34,7 @@ export function environmentOf(
       () => clock.now,
       (queue) => (step) => clock.at(drive.doneAt(clock.now, queue), () => process.run(step)),
     ),
-    memoryLimit,
+    ...(memoryLimit && { memoryLimit }),
     ...(openBackupStore && { openBackupStore }),
     network: {
       ...(resolveName && { lookup }),

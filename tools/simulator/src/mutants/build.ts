@@ -2,33 +2,24 @@
  * Builds a simulator with a mutant: bundles this package and those under test from their sources, applies the mutant's
  * edits on the way, and loads the separate file. The modules that are already loaded do not change.
  */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { build, type Plugin } from 'esbuild';
+import { build, type Plugin, type StdinOptions } from 'esbuild';
 import type * as Ladder from '../ladder/run.js';
 import type * as Lives from '../lives/life.js';
 import type { LifePlan } from '../lives/life.js';
 import type * as Clusters from '../run.js';
+import { KINDS, type RunKind } from '../runs/kinds.js';
 import type { Simulator } from '../runs/simulator.js';
-import type { Edit, Mutant, RunKind } from './mutant.js';
+import type { Edit, Mutant } from './mutant.js';
 
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
-const ENTRY = fileURLToPath(new URL('../run.ts', import.meta.url));
-const LIVES_ENTRY = fileURLToPath(new URL('../lives/life.ts', import.meta.url));
 const LADDER_ENTRY = fileURLToPath(new URL('../ladder/run.ts', import.meta.url));
-const WORKERS = {
-  clusters: fileURLToPath(new URL('../runs/cluster-worker.ts', import.meta.url)),
-  lives: fileURLToPath(new URL('../runs/life-worker.ts', import.meta.url)),
-  backups: fileURLToPath(new URL('../runs/backups-worker.ts', import.meta.url)),
-  generations: fileURLToPath(new URL('../runs/generations-worker.ts', import.meta.url)),
-  operations: fileURLToPath(new URL('../runs/operations-worker.ts', import.meta.url)),
-  slowness: fileURLToPath(new URL('../runs/slowness-worker.ts', import.meta.url)),
-  claims: fileURLToPath(new URL('../runs/claims-worker.ts', import.meta.url)),
-  corruption: fileURLToPath(new URL('../runs/corruption-worker.ts', import.meta.url)),
-};
+const WORKER = fileURLToPath(new URL('../runs/campaign-worker.ts', import.meta.url));
 
 const LEVEL = createRequire(join(ROOT, 'packages/store/package.json')).resolve('level');
 
@@ -52,13 +43,12 @@ export function buildSimulator(): Promise<SimulatorModule> {
 }
 
 export function buildMutant(mutant: Mutant): Promise<SimulatorModule> {
-  return load<SimulatorModule>(mutant, ENTRY);
+  return load<SimulatorModule>(mutant, fileURLToPath(KINDS.clusters.module));
 }
 
 /** The same for lives. */
 export async function buildLives(mutant: Mutant = SOUND): Promise<Simulator<LifePlan>> {
-  const { lifeOf, live } = await load<typeof Lives>(mutant, LIVES_ENTRY);
-  return { planOf: lifeOf, run: live };
+  return (await load<typeof Lives>(mutant, fileURLToPath(KINDS.lives.module))).simulator;
 }
 
 /** The same for ladder runs. */
@@ -78,11 +68,15 @@ async function load<Module>(mutant: Mutant, entry: string): Promise<Module> {
 
 /** The program of a campaign's threads. */
 export function bundleWorker(mutant: Mutant, runs: RunKind = 'clusters'): Promise<Bundle> {
-  return bundle(mutant, WORKERS[runs]);
+  const contents = `
+    import { simulator } from ${JSON.stringify(fileURLToPath(KINDS[runs].module))};
+    import { workThrough } from ${JSON.stringify(WORKER)};
+    await workThrough(simulator);`;
+  return bundle(mutant, { contents, resolveDir: ROOT });
 }
 
-/** Of the program at the path `entry`. Throws if an edit does not fit the present source. */
-export async function bundle(mutant: Mutant, entry: string): Promise<Bundle> {
+/** `entry` is the path of a program, or its text. Throws if an edit does not fit the present source. */
+export async function bundle(mutant: Mutant, entry: string | StdinOptions): Promise<Bundle> {
   const folder = mkdtempSync(join(tmpdir(), 'understudy-mutant-'));
   const dispose = (): void => rmSync(folder, { recursive: true, force: true });
   const path = join(folder, 'bundle', 'simulator.mjs');
@@ -91,7 +85,7 @@ export async function bundle(mutant: Mutant, entry: string): Promise<Bundle> {
   const made = new Set<Edit>();
   try {
     await build({
-      entryPoints: [entry],
+      ...(typeof entry === 'string' ? { entryPoints: [entry] } : { stdin: entry }),
       outfile: path,
       bundle: true,
       format: 'esm',

@@ -2,11 +2,13 @@
  * Looks for each mutant with the seeds and invariants of an ordinary campaign. A seed has found a mutant only if the
  * unchanged sources pass it.
  */
+
 import { campaignInThreads } from '../runs/campaign-in-threads.js';
+import type { RunKind } from '../runs/kinds.js';
 import type { Broken } from '../violation.js';
 import { type Bundle, bundleWorker, SOUND } from './build.js';
 import { lastSeed, storeLastSeed } from './last-seeds.js';
-import type { Mutant, RunKind } from './mutant.js';
+import type { Mutant } from './mutant.js';
 
 interface Finding extends Broken {
   readonly seed: number;
@@ -56,13 +58,7 @@ async function confirmSound(runs: RunKind, seed: number): Promise<void> {
 
 async function firstFailure({ path }: Bundle, from: number, maxSeeds: number): Promise<Finding | null> {
   const limits = { from, maxSeeds, maxSimulatedMs: Number.POSITIVE_INFINITY };
-  const { failures } = await campaignInThreads(path, {
-    ...limits,
-    threads: 1,
-    maxFailures: 1,
-    cases: [],
-    plain: false,
-  });
+  const { failures } = await campaignInThreads(path, { ...limits, threads: 1, maxFailures: 1, cases: [] });
   const result = failures[0]?.result;
   return result?.violation == null ? null : { ...result.violation, seed: result.seed };
 }

@@ -1,6 +1,8 @@
 /** The seed that found each mutant last. It is a hint: any change of the code may outdate it. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Mutant, RunKind } from './mutant.js';
+import type { RunKind } from '../runs/kinds.js';
+import type { Mutant } from './mutant.js';
 
 const FILE = new URL('../../mutant-seeds.json', import.meta.url);
 

@@ -2,6 +2,7 @@
  * A planted bug: one known mistake, as a change of the source of a package. Each text to replace must be found exactly
  * once, so that a mutant never becomes an unnoticed non-change.
  */
+import type { RunKind } from '../runs/kinds.js';
 
 export interface Edit {
   /** From the repository's root. */
@@ -9,17 +10,6 @@ export interface Edit {
   readonly find: string;
   readonly replace: string;
 }
-
-/** Runs of clusters, lives of fleets, or runs of whole servers that test one subject. */
-export type RunKind =
-  | 'clusters'
-  | 'lives'
-  | 'corruption'
-  | 'claims'
-  | 'backups'
-  | 'generations'
-  | 'operations'
-  | 'slowness';
 
 export interface Mutant {
   readonly name: string;

@@ -20,7 +20,7 @@ export async function injectFault(site: Site, kind: FaultKind): Promise<void> {
   if (kind === 'crash' || kind === 'power-cut') machine.crash(ms, { power: kind === 'crash' });
   else {
     const mishap = { at: 0, target: fleet.machines.indexOf(machine), ways: 'both', ms } as const;
-    new Injector(fleet, { disturbed() {} }).inject({ ...mishap, kind });
+    new Injector(fleet).inject({ ...mishap, kind });
   }
   await fleet.pause(ms);
 }

@@ -1,5 +1,7 @@
 /** The plan of an operations run: a deployment, and rounds of one ordinary operation with one fault. Plain data. */
+
 import { Random } from '../random.js';
+import type { PlannedRound } from '../runs/simulator.js';
 
 /** With `first-alone`, one machine starts without any bootstrap flag, and the others join it. */
 export const BOOTSTRAPS = ['initial-cluster', 'bootstrap-expect', 'dns', 'first-alone'] as const;
@@ -23,10 +25,7 @@ export interface OperationsSetup {
   readonly standbyMode: 'redirect' | 'forward';
 }
 
-export interface Round {
-  /** Its position in the original plan. Rounds run one after the other. */
-  readonly at: number;
-  readonly seed: number;
+export interface Round extends PlannedRound {
   readonly operation: Operation;
   readonly fault: FaultKind;
 }

@@ -1,38 +1,33 @@
 /** The steps that operations are made of. The operator learns about the cluster only through its public API. */
+
 import { type LadderMember, LadderService, type MethodDescriptor } from '@understudy/protocol';
 import { expectTolerance, machinesOf } from '../guarantees/tolerance.js';
 import { Writes } from '../guarantees/writes.js';
-import type { Fleet } from '../machines/fleet.js';
+import { Fleet } from '../machines/fleet.js';
 import { HttpClient } from '../machines/http-client.js';
 import type { Machine } from '../machines/machine.js';
 import { expectWithin, type WhyNot } from '../machines/poll.js';
-import { Random } from '../random.js';
+import { FleetSite, type Totals } from '../runs/site.js';
 import { Inventory } from './inventory.js';
-import type { OperationsSetup } from './plan.js';
-
-export type Trace = ((line: string) => void) | null;
+import type { OperationsPlan } from './plan.js';
 
 /** Longer than a fault and `--leave-timeout` together. */
 const STEP_WITHIN_MS = 60_000;
 
-export class Site {
+export class Site extends FleetSite<OperationsPlan> {
   readonly client: HttpClient;
   readonly inventory: Inventory;
   readonly writes: Writes;
-  readonly faults = new Map<string, number>();
-  readonly counted = new Map<string, number>();
-  /** Each round has its own, so that a failing run can be shrunk. */
-  random: Random;
 
-  constructor(
-    readonly fleet: Fleet,
-    readonly setup: OperationsSetup,
-    private readonly trace: Trace,
-  ) {
-    this.client = new HttpClient(fleet);
-    this.inventory = new Inventory(fleet, setup);
-    this.writes = new Writes(fleet, this.client);
-    this.random = Random.of(setup.seed, 'start');
+  constructor(plan: OperationsPlan) {
+    super(plan, new Fleet({ seed: plan.setup.seed, voters: plan.setup.voters }));
+    this.client = new HttpClient(this.fleet);
+    this.inventory = new Inventory(this.fleet, plan.setup);
+    this.writes = new Writes(this.fleet, this.client);
+  }
+
+  get totals(): Totals {
+    return { operations: this.writes.acknowledged.size, asked: this.counted.get('operations') ?? 0 };
   }
 
   /** Retries a command until it succeeds or the member is gone: an earlier attempt or a failover may have removed it. */
@@ -104,19 +99,6 @@ export class Site {
   /** The acknowledged writes of a machine that has just got a copy of the data, and may go its own way. */
   forkWrites({ name }: Machine, inherited = this.writes.acknowledged): Writes {
     return new Writes(this.fleet, this.client, inherited, name);
-  }
-
-  count(what: string): void {
-    this.counted.set(what, (this.counted.get(what) ?? 0) + 1);
-  }
-
-  injected(fault: string, where: string): void {
-    this.faults.set(fault, (this.faults.get(fault) ?? 0) + 1);
-    this.tell(`${fault}: ${where}`);
-  }
-
-  tell(line: string): void {
-    this.trace?.(`${Math.round(this.fleet.clock.now)} ${line}`);
   }
 
   private async members(): Promise<LadderMember[]> {

@@ -22,7 +22,6 @@ export interface ThreadedCampaignOptions<P extends AnyPlan = Plan> extends SeedL
   readonly threads: number;
   readonly maxFailures: number;
   readonly cases: readonly Case<P>[];
-  readonly plain: boolean;
   /** Called after each run. */
   readonly onRun?: (sofar: { readonly seeds: number; readonly simulatedMs: number }) => void;
   /** Ends the campaign after the running seeds. */
@@ -34,7 +33,7 @@ export async function campaignInThreads<P extends AnyPlan>(
   program: string,
   options: ThreadedCampaignOptions<P>,
 ): Promise<Campaign<P>> {
-  const { cases, maxFailures, plain, signal, threads } = options;
+  const { cases, maxFailures, signal, threads } = options;
   const limits = { from: options.from, maxSeeds: options.maxSeeds, maxSimulatedMs: options.maxSimulatedMs };
   const queue = new SeedQueue(limits);
   const end = (): void => queue.end();
@@ -48,7 +47,7 @@ export async function campaignInThreads<P extends AnyPlan>(
     sofar.simulatedMs += simulatedMs;
     options.onRun?.(sofar);
   };
-  const order = { limits, queue: queue.buffer, maxFailures, plain };
+  const order = { limits, queue: queue.buffer, maxFailures };
   try {
     const parts = Array.from({ length: threads }, (_, number) =>
       // There are few stored cases: one thread runs them all.

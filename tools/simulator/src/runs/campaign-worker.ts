@@ -11,7 +11,6 @@ export interface CampaignOrder<P extends AnyPlan = AnyPlan> {
   readonly queue: SharedArrayBuffer;
   readonly maxFailures: number;
   readonly cases: readonly Case<P>[];
-  readonly plain: boolean;
 }
 
 export type CampaignReport =
@@ -20,9 +19,7 @@ export type CampaignReport =
   | { readonly kind: 'over'; readonly tally: TallyFigures; readonly failures: readonly Failure<AnyPlan>[] };
 
 /** To be called once, by the program of the thread. */
-export async function workThrough<P extends AnyPlan>(
-  simulatorFor: (order: CampaignOrder) => Simulator<P>,
-): Promise<void> {
+export async function workThrough<P extends AnyPlan>(simulator: Simulator<P>): Promise<void> {
   const order = workerData as CampaignOrder<P>;
   const { cases, limits, maxFailures, queue: buffer } = order;
   const report = (what: CampaignReport): void => parentPort?.postMessage(what);
@@ -40,7 +37,7 @@ export async function workThrough<P extends AnyPlan>(
       report({ kind: 'ran', simulatedMs });
     },
   };
-  const { failures, tally } = await campaign(options, simulatorFor(order));
+  const { failures, tally } = await campaign(options, simulator);
   // The thread that reaches the limit ends the campaign for all.
   if (failures.length >= maxFailures) queue.end();
   report({ kind: 'over', tally, failures });

@@ -1,8 +1,10 @@
 /** Stored cases: shrunk runs that once broke an invariant. They are files, and run before anything else. */
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plan } from '../run.js';
+import type { RunKind } from './kinds.js';
 import type { Shrunk } from './shrink.js';
 import type { AnyPlan } from './simulator.js';
 
@@ -14,14 +16,11 @@ export interface Case<P extends AnyPlan = Plan> {
   readonly plan: P;
 }
 
-export const CLUSTER_CASES = fileURLToPath(new URL('../../cases/', import.meta.url));
-export const LIFE_CASES = join(CLUSTER_CASES, 'lives');
-export const CORRUPTION_CASES = join(CLUSTER_CASES, 'corruption');
-export const CLAIMS_CASES = join(CLUSTER_CASES, 'claims');
-export const GENERATION_CASES = join(CLUSTER_CASES, 'generations');
-export const OPERATION_CASES = join(CLUSTER_CASES, 'operations');
-export const SLOWNESS_CASES = join(CLUSTER_CASES, 'slowness');
-export const BACKUP_CASES = join(CLUSTER_CASES, 'backups');
+const CLUSTER_CASES = fileURLToPath(new URL('../../cases/', import.meta.url));
+
+export function caseFolder(kind: RunKind): string {
+  return kind === 'clusters' ? CLUSTER_CASES : join(CLUSTER_CASES, kind);
+}
 
 export function loadCases<P extends AnyPlan = Plan>(folder = CLUSTER_CASES): Case<P>[] {
   mkdirSync(folder, { recursive: true });

@@ -3,10 +3,10 @@
  * the exit codes.
  */
 import { bundleWorker, SOUND } from '../mutants/build.js';
-import type { RunKind } from '../mutants/mutant.js';
 import type { Failure } from './campaign.js';
 import { campaignInThreads } from './campaign-in-threads.js';
-import { loadCases, storeCase } from './cases.js';
+import { caseFolder, loadCases, storeCase } from './cases.js';
+import type { RunKind } from './kinds.js';
 import { Progress } from './progress.js';
 import { shrink } from './shrink.js';
 import type { AnyPlan, Simulator } from './simulator.js';
@@ -18,7 +18,6 @@ export interface SessionOptions {
   readonly threads: number;
   readonly trace: boolean;
   readonly cases: boolean;
-  readonly plain: boolean;
 }
 
 const MAX_SHRINK_RUNS = 300;
@@ -32,29 +31,28 @@ export class Session<P extends AnyPlan> {
   constructor(
     private readonly kind: RunKind,
     private readonly simulator: Simulator<P>,
-    private readonly caseFolder: string,
     private readonly options: SessionOptions,
   ) {}
 
   get caseNames(): string[] {
-    return loadCases<P>(this.caseFolder).map(({ name }) => name);
+    return loadCases<P>(caseFolder(this.kind)).map(({ name }) => name);
   }
 
   /** Null if there is no such case. */
   runCase(name: string): Promise<number> | null {
-    const found = loadCases<P>(this.caseFolder).find((candidate) => candidate.name === name);
+    const found = loadCases<P>(caseFolder(this.kind)).find((candidate) => candidate.name === name);
     return found === undefined ? null : this.replay(found.plan).then((failure) => (failure === null ? 0 : 1));
   }
 
   async runOne(seed: number): Promise<number> {
     const failure = await this.replay(this.simulator.planOf(seed));
     if (failure === null) return 0;
-    if (!this.options.plain) await this.report(failure);
+    await this.report(failure);
     return 1;
   }
 
   async runMany(): Promise<number> {
-    const { cases, from, minutes, plain, seeds, threads } = this.options;
+    const { cases, from, minutes, seeds, threads } = this.options;
     const end = new AbortController();
     const interrupted = (): void => end.abort('interrupted');
     process.once('SIGINT', interrupted);
@@ -69,8 +67,7 @@ export class Session<P extends AnyPlan> {
         maxSimulatedMs: Number.POSITIVE_INFINITY,
         threads,
         maxFailures: MAX_FAILURES,
-        cases: cases && !plain ? loadCases<P>(this.caseFolder) : [],
-        plain,
+        cases: cases ? loadCases<P>(caseFolder(this.kind)) : [],
         onRun: (sofar) => progress.report(sofar),
         signal: end.signal,
       });
@@ -108,6 +105,6 @@ export class Session<P extends AnyPlan> {
     const shrunk = await shrink(plan, result, run, { maxRuns: MAX_SHRINK_RUNS });
     console.log(`${shrunk.plan.faults.length} of ${plan.faults.length} faults are enough:`);
     for (const fault of shrunk.plan.faults) console.log(`  ${JSON.stringify(fault)}`);
-    console.log(`kept in ${storeCase(shrunk, this.caseFolder)}`);
+    console.log(`kept in ${storeCase(shrunk, caseFolder(this.kind))}`);
   }
 }

@@ -7,7 +7,16 @@ export interface AnyPlan {
   readonly faults: readonly { readonly at: number }[];
 }
 
-export interface Simulator<P extends AnyPlan> {
+/** In a plan of rounds, each is one entry of `faults`. They run one after the other. */
+export interface PlannedRound {
+  /** Its position in the original plan. */
+  readonly at: number;
+  readonly seed: number;
+}
+
+export type Trace = (line: string) => void;
+
+export interface Simulator<P extends AnyPlan = AnyPlan> {
   planOf(seed: number): P;
-  run(plan: P, trace?: ((line: string) => void) | null): RunResult | Promise<RunResult>;
+  run(plan: P, trace?: Trace | null): RunResult | Promise<RunResult>;
 }

@@ -1,5 +1,7 @@
 /** The plan of a slowness run: a cluster, and rounds in which disks or links are slow. Plain data. */
+
 import { Random } from '../random.js';
+import type { PlannedRound } from '../runs/simulator.js';
 
 export const SLOWDOWN_KINDS = [
   'leader-disk',
@@ -26,10 +28,7 @@ export interface SlownessSetup {
   readonly putEveryMs: number;
 }
 
-export interface Round {
-  /** Its position in the original plan. Rounds run one after the other. */
-  readonly at: number;
-  readonly seed: number;
+export interface Round extends PlannedRound {
   readonly kind: SlowdownKind;
 }
 
