@@ -9,6 +9,7 @@ import { GENERATION_MUTANTS } from './generation-mutants.js';
 import type { Mutant } from './mutant.js';
 import { OPERATION_MUTANTS } from './operation-mutants.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
+import { REPLICA_MUTANTS } from './replica-mutants.js';
 import { RUNTIME_MUTANTS } from './runtime-mutants.js';
 import { SLOWNESS_MUTANTS } from './slowness-mutants.js';
 import { STATE_MUTANTS } from './state-mutants.js';
@@ -27,4 +28,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...GENERATION_MUTANTS,
   ...OPERATION_MUTANTS,
   ...SLOWNESS_MUTANTS,
+  ...REPLICA_MUTANTS,
 ];

@@ -33,6 +33,10 @@ export const KINDS = {
     module: new URL('../slowness/run.ts', import.meta.url),
     help: 'whole servers with slow disks and links, which must cost no lease and no read',
   },
+  replicas: {
+    module: new URL('../replicas/run.ts', import.meta.url),
+    help: 'replicas of the library, which must apply each acknowledged command exactly once',
+  },
   plain: {
     module: new URL('../plain-run.ts', import.meta.url),
     help: 'always three voters, 20 operations a second and ordinary limits: for measuring speed',

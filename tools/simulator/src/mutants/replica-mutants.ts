@@ -1,0 +1,36 @@
+/** Mistakes in the calls of the library's replicas. */
+import type { Mutant } from './mutant.js';
+
+const REPLICA = 'packages/cluster/src/replica';
+
+const REPLICAS: readonly Omit<Mutant, 'runs'>[] = [
+  {
+    name: 'unknown-outcome-retried',
+    mistake: 'a proposal is sent again although it may have been applied',
+    edits: [{ file: `${REPLICA}/retried-call.ts`, find: "error.outcome === 'not-applied'", replace: 'true' }],
+  },
+  {
+    name: 'leader-skips-barrier',
+    mistake: 'a leader reads its state without confirming that it still leads',
+    edits: [
+      {
+        file: `${REPLICA}/calls.ts`,
+        find: 'await mode.member.node.readBarrier(',
+        replace: 'if (!mode.member.node.isLeader) await mode.member.node.readBarrier(',
+      },
+    ],
+  },
+  {
+    name: 'aborted-call-not-applied',
+    mistake: 'a proposal that is aborted after it was sent is reported as not applied',
+    edits: [
+      {
+        file: `${REPLICA}/retried-call.ts`,
+        find: "abortError(signal, 'unknown')",
+        replace: "abortError(signal, 'not-applied')",
+      },
+    ],
+  },
+];
+
+export const REPLICA_MUTANTS: readonly Mutant[] = REPLICAS.map((mutant) => ({ ...mutant, runs: 'replicas' }));

@@ -1,0 +1,111 @@
+/**
+ * A run of the library's replicas. Clients propose and read at every machine, while each round has one incident and some
+ * faults. After each round the cluster has its voters back, and every machine serves. In the end the members are equal.
+ */
+import { quorumSize } from '@understudy/membership';
+import { Random } from '../random.js';
+import { eachRound, simulatorOf } from '../runs/steps.js';
+import type { ReplicaMachine } from './fleet.js';
+import { PLAYS } from './incidents.js';
+import { type FaultKind, type Round, replicasPlanOf } from './plan.js';
+import { Site } from './site.js';
+
+const SPARES = 2;
+const MAX_CALL_GAP_MS = 200;
+const MAX_FAULT_DELAYS_MS = [300, 2_000, 6_000];
+/** The second causes an election, and the third a failover. */
+const FAULT_DURATIONS_MS = [300, 3_000, 7_000];
+
+export const simulator = simulatorOf(replicasPlanOf, Site, [
+  ({ fleet, setup }) => fleet.net.lags.add(() => setup.latencyMs),
+  addMachines,
+  sendCalls,
+  expectHealth,
+  eachRound(playIncident, addMachines, expectHealth),
+  expectEqualMembers,
+]);
+
+function addMachines(site: Site): void {
+  while (site.fleet.machines.length < site.wantedVoters + SPARES) site.addMachine();
+}
+
+function sendCalls(site: Site, random = Random.of(site.setup.seed, 'traffic')): void {
+  if (site.isIdle) return;
+  const machine = random.pick(site.fleet.machines);
+  const timeoutMs = random.integer(1, 300);
+  if (random.chance(0.4)) void site.read(machine);
+  else if (random.chance(0.8)) void site.propose(machine);
+  else if (random.chance(0.5)) void site.propose(machine, () => ({ timeoutMs }));
+  else void site.propose(machine, () => ({ signal: AbortSignal.timeout(timeoutMs) }));
+  site.clock.after(random.below(MAX_CALL_GAP_MS), () => sendCalls(site, random));
+}
+
+async function playIncident(site: Site, { faults, incident }: Round): Promise<void> {
+  const { fleet } = site;
+  const faultsEnded = Promise.all(faults.map((kind) => injectFault(site, kind)));
+  const voter = leaderOrAny(site, fleet.withRole('voter'));
+  site.injected(incident, voter.name);
+  await PLAYS[incident](site, voter);
+  await fleet.done(faultsEnded);
+  for (const { drive } of fleet.machines) drive.heal();
+}
+
+/** Resolves when the fault is over. */
+async function injectFault(site: Site, kind: FaultKind): Promise<void> {
+  const { fleet, mishaps, random } = site;
+  await fleet.pause(random.below(random.pick(MAX_FAULT_DELAYS_MS)));
+  const machine = leaderOrAny(site, fleet.machines);
+  const target = fleet.machines.indexOf(machine);
+  const ms = random.pick(FAULT_DURATIONS_MS);
+  const mishap = { at: 0, target, ms, ways: random.pick(['in', 'out', 'both'] as const) };
+  site.injected(kind, `${machine.name}, for ${ms} ms`);
+  if (kind === 'crash' || kind === 'power-cut') machine.crash(ms, { power: kind === 'crash' });
+  else if (kind === 'partition')
+    mishaps.silence({ ...mishap, kind: 'silence', side: [target, random.below(fleet.machines.length)] });
+  else if (kind === 'lag') mishaps.hit(machine, { ...mishap, kind, byMs: random.below(2_000), share: 0.7 });
+  else if (kind === 'write-error') mishaps.hit(machine, { ...mishap, kind, file: 'log' });
+  else mishaps.hit(machine, { ...mishap, kind });
+  await fleet.pause(ms);
+}
+
+function leaderOrAny({ fleet, random }: Site, machines: readonly ReplicaMachine[]): ReplicaMachine {
+  return (random.chance(0.5) && fleet.leader) || random.pick(machines);
+}
+
+async function expectHealth(site: Site): Promise<void> {
+  const { fleet } = site;
+  await site.expect('liveness', async () => {
+    const served = await fleet.done(Promise.all(fleet.machines.map((machine) => site.propose(machine))));
+    const failing = fleet.machines.filter(({ status }, at) => !served[at] || status?.waitsFor !== null);
+    return failing.length === 0 ? null : `${failing.map(({ name }) => name)} do not serve`;
+  });
+  await site.expect('tolerance-regained', () => whyDegraded(site));
+}
+
+/** The leader and the machines must agree on the voters. */
+async function whyDegraded(site: Site): Promise<string | null> {
+  const { fleet, random, wantedVoters } = site;
+  const answer = await site.ask(random.pick(fleet.machines), (replica) =>
+    Promise.all([replica.members.list(), replica.explain()]),
+  );
+  if (answer instanceof Error) return answer.message;
+  const [machines, { failureTolerance, plan }] = answer;
+  const listed = machines.filter(({ role }) => role === 'voter').map(({ url }) => url);
+  const voting = fleet.withRole('voter').map(({ url }) => url);
+  const isWhole = listed.length === wantedVoters && listed.join() === voting.sort().join();
+  if (isWhole && failureTolerance === wantedVoters - quorumSize(wantedVoters)) return null;
+  return `${wantedVoters} voters are wanted, and ${listed} survive ${failureTolerance} failures: ${plan.join('; ')}`;
+}
+
+async function expectEqualMembers(site: Site): Promise<void> {
+  const { fleet, history } = site;
+  site.isIdle = true;
+  await site.expect('members-equal', async () => {
+    const lengths = await fleet.done(
+      Promise.all(fleet.withRole('voter', 'learner').map((member) => site.read(member))),
+    );
+    const { length } = history.commands;
+    return lengths.every((found) => found === length) ? null : `the members have ${lengths} of ${length} commands`;
+  });
+  site.count('states replaced by a snapshot', history.replacedStates);
+}
