@@ -3,7 +3,7 @@
  * edits on the way, and loads the separate file. The modules that are already loaded do not change.
  */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
@@ -115,7 +115,9 @@ export function misfits(mutants: readonly Mutant[]): string[] {
   for (const mutant of mutants) {
     for (const edit of [...mutant.edits, ...(mutant.serverEdits ?? [])]) {
       try {
-        editOnce(mutant, readFileSync(join(ROOT, edit.file), 'utf8'), edit);
+        const path = join(ROOT, edit.file);
+        if (!existsSync(path)) throw new Error(`mutant ${mutant.name}: ${edit.file} does not exist`);
+        editOnce(mutant, readFileSync(path, 'utf8'), edit);
       } catch (error) {
         found.push((error as Error).message);
       }
