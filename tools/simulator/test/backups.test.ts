@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { campaignRuns } from './campaign-runs.js';
 
-test('what the status calls a good backup restores the state of the cluster', { timeout: 600_000 }, async () => {
+test('what the status calls a good backup restores the state of the cluster', {
+  tags: ['slow'],
+  timeout: 600_000,
+}, async () => {
   const { violations, tally } = await campaignRuns('backups', { maxSeeds: 2 });
   expect(violations).toEqual([]);
   expect(tally.counted.get('restores after disaster 3')).toBeGreaterThan(0);

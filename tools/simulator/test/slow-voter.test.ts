@@ -41,7 +41,7 @@ test.each([300, 7000])(
     }),
 );
 
-test.each([0, 1])('a slow voter keeps its vote beside %i equally slow standbys', (standbys) =>
+test.each([0, 1])('a slow voter keeps its vote beside %i equally slow standbys', { tags: ['slow'] }, (standbys) =>
   withFleet({ voters: 3 }, async (fleet) => {
     fleet.add(3 + standbys);
     await begin(fleet, 3);
@@ -52,7 +52,7 @@ test.each([0, 1])('a slow voter keeps its vote beside %i equally slow standbys',
   }),
 );
 
-test('nothing moves if all disks are slow', () =>
+test('nothing moves if all disks are slow', { tags: ['slow'] }, () =>
   withFleet({ voters: 3 }, async (fleet) => {
     fleet.add(4);
     await begin(fleet, 3);
@@ -60,4 +60,5 @@ test('nothing moves if all disks are slow', () =>
     slowDown([fleet.machine(follower(fleet))], 1900);
     expect(await votersWhileWriting(fleet, 100, 2 * MINUTE_MS)).toEqual(['m1,m2,m3']);
     expect(fleet.standbys).toEqual(['m4']);
-  }));
+  }),
+);

@@ -21,7 +21,7 @@ const MAX_SEED_MS = 120_000;
 export interface ThreadedCampaignOptions<P extends AnyPlan = Plan> extends SeedLimits {
   readonly threads: number;
   readonly maxFailures: number;
-  readonly cases: readonly Case<P>[];
+  readonly cases: readonly Pick<Case<P>, 'plan'>[];
   /** Called after each run. */
   readonly onRun?: (sofar: { readonly seeds: number; readonly simulatedMs: number }) => void;
   /** Ends the campaign after the running seeds. */

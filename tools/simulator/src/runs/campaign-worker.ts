@@ -10,7 +10,7 @@ export interface CampaignOrder<P extends AnyPlan = AnyPlan> {
   readonly limits: SeedLimits;
   readonly queue: SharedArrayBuffer;
   readonly maxFailures: number;
-  readonly cases: readonly Case<P>[];
+  readonly cases: readonly Pick<Case<P>, 'plan'>[];
 }
 
 export type CampaignReport =

@@ -21,7 +21,7 @@ export interface CampaignOptions<P extends AnyPlan = Plan> {
   readonly nextSeed: () => number | null;
   /** The campaign ends after this many failures. */
   readonly maxFailures: number;
-  readonly cases: readonly Case<P>[];
+  readonly cases: readonly Pick<Case<P>, 'plan'>[];
   /** Called after each run. */
   readonly onRun?: (result: RunResult) => void;
 }
