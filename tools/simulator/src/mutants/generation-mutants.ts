@@ -96,7 +96,7 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'withheld-accepts-writes',
     mistake: 'a cluster that has to yield still accepts writes',
-    edits: [{ file: 'apps/server/src/dispatch/gates.ts', find: 'WRITABLE.has(method.service)', replace: 'false' }],
+    edits: [{ file: 'apps/server/src/dispatch/gates.ts', find: '? WRITABLE.has(method.service)', replace: '? false' }],
   },
   {
     name: 'clone-serves-unchecked',
