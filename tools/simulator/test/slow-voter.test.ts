@@ -23,25 +23,22 @@ async function votersWhileWriting(fleet: Fleet, everyMs: number, forMs: number):
   return [...seen];
 }
 
-test.each([300, 7000])(
-  'a slow voter gives its vote to the fast one of two standbys (a write every %i ms)',
-  { tags: ['slow'] },
-  (everyMs) =>
-    withFleet({ voters: 3 }, async (fleet) => {
-      fleet.add(5);
-      await begin(fleet, 3);
-      const slow = follower(fleet);
-      const [first = '', second] = fleet.view.standbys
-        .toSorted((a, b) => a.registrationId - b.registrationId)
-        .map(({ name }) => name);
-      slowDown([fleet.machine(slow), fleet.machine(first)], 1200);
-      expect(await votersWhileWriting(fleet, everyMs, 14 * SECOND_MS)).toEqual(['m1,m2,m3']);
-      expect((await votersWhileWriting(fleet, everyMs, 2 * MINUTE_MS)).join()).not.toContain(first);
-      expect(fleet.voters).toEqual([...names(1, 3).filter((name) => name !== slow), second]);
-    }),
+test.each([300, 7000])('a slow voter gives its vote to the fast one of two standbys (a write every %i ms)', (everyMs) =>
+  withFleet({ voters: 3 }, async (fleet) => {
+    fleet.add(5);
+    await begin(fleet, 3);
+    const slow = follower(fleet);
+    const [first = '', second] = fleet.view.standbys
+      .toSorted((a, b) => a.registrationId - b.registrationId)
+      .map(({ name }) => name);
+    slowDown([fleet.machine(slow), fleet.machine(first)], 1200);
+    expect(await votersWhileWriting(fleet, everyMs, 14 * SECOND_MS)).toEqual(['m1,m2,m3']);
+    expect((await votersWhileWriting(fleet, everyMs, 2 * MINUTE_MS)).join()).not.toContain(first);
+    expect(fleet.voters).toEqual([...names(1, 3).filter((name) => name !== slow), second]);
+  }),
 );
 
-test.each([0, 1])('a slow voter keeps its vote beside %i equally slow standbys', { tags: ['slow'] }, (standbys) =>
+test.each([0, 1])('a slow voter keeps its vote beside %i equally slow standbys', (standbys) =>
   withFleet({ voters: 3 }, async (fleet) => {
     fleet.add(3 + standbys);
     await begin(fleet, 3);
@@ -52,7 +49,7 @@ test.each([0, 1])('a slow voter keeps its vote beside %i equally slow standbys',
   }),
 );
 
-test('nothing moves if all disks are slow', { tags: ['slow'] }, () =>
+test('nothing moves if all disks are slow', () =>
   withFleet({ voters: 3 }, async (fleet) => {
     fleet.add(4);
     await begin(fleet, 3);
@@ -60,5 +57,4 @@ test('nothing moves if all disks are slow', { tags: ['slow'] }, () =>
     slowDown([fleet.machine(follower(fleet))], 1900);
     expect(await votersWhileWriting(fleet, 100, 2 * MINUTE_MS)).toEqual(['m1,m2,m3']);
     expect(fleet.standbys).toEqual(['m4']);
-  }),
-);
+  }));

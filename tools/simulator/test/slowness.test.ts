@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SLOWDOWN_KINDS, slownessPlanOf } from '../src/slowness/plan.js';
 import { simulator } from '../src/slowness/run.js';
 
-test.for(SLOWDOWN_KINDS)('%s breaks no invariant', { tags: ['slow'], timeout: 120_000 }, async (kind) => {
+test.for(SLOWDOWN_KINDS)('%s breaks no invariant', { timeout: 120_000 }, async (kind) => {
   const seed = SLOWDOWN_KINDS.indexOf(kind) + 1;
   const { violation } = await simulator.run({ setup: slownessPlanOf(seed).setup, faults: [{ at: 0, seed, kind }] });
   expect(violation).toBeNull();

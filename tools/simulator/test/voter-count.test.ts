@@ -50,7 +50,7 @@ async function votersAfter(voters: number, standbys: number, script: string): Pr
 const FOUR = 'add m6, start m6';
 const FIVE = `${FOUR}, add m7, start m7`;
 
-describe.each([0, 1])('three voters and %i standbys', { tags: ['slow'] }, (standbys) => {
+describe.each([0, 1])('three voters and %i standbys', (standbys) => {
   test.each([
     [FOUR, '1236'],
     [FIVE, '12367'],
@@ -87,10 +87,6 @@ test.each([
   [5, 0, 'activeSize=3', '1..'],
   [3, 0, 'wipe m3, start m3, wait, kill m2, remove m2', '13'],
   [4, 0, 'wipe m3, start m3, wait, remove m2', '134'],
-])(
-  'with %i voters and %i standbys, after "%s" the voters are %s',
-  { tags: ['slow'] },
-  async (count, standbys, script, voters) => {
-    expect(await votersAfter(count, standbys, script)).toMatch(new RegExp(`^${voters}$`));
-  },
-);
+])('with %i voters and %i standbys, after "%s" the voters are %s', async (count, standbys, script, voters) => {
+  expect(await votersAfter(count, standbys, script)).toMatch(new RegExp(`^${voters}$`));
+});
