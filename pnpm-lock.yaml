@@ -534,6 +534,9 @@ importers:
         specifier: workspace:*
         version: link:../store
     devDependencies:
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../../tools/testbed
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -636,6 +639,9 @@ importers:
         specifier: workspace:*
         version: link:../store
     devDependencies:
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../../tools/testbed
       '@understudy/waiting':
         specifier: workspace:*
         version: link:../waiting

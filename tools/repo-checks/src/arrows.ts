@@ -104,7 +104,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
   'packages/mvcc': {
     imports: ['store'],
-    testImports: ['raft-node'],
+    testImports: ['raft-node', 'testbed'],
     folders: [
       'contracts',
       'records',
