@@ -1,7 +1,7 @@
 /** A running server: the machine of `@understudy/cluster`, with the ports and attachments that outlast its modes. */
 
-import { type Machine, type ReplicaSet, runMachine } from '@understudy/cluster/internal';
-import { Ballast, ConfigError, DiskFullError, explainDiskFull, makeDirectory } from '@understudy/data-dir';
+import { type Machine, makeDirectory, type ReplicaSet, runMachine } from '@understudy/cluster/internal';
+import { Ballast, ConfigError, DiskFullError, explainDiskFull } from '@understudy/data-dir';
 import { formatId } from '@understudy/state-machine';
 import { deferred } from '@understudy/waiting';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';

@@ -1,6 +1,6 @@
 /** What a program passes to `startServer`. It does for options what `main.ts` does for flags. */
 
-import { faultOfReplicaSet, type ReplicaSet } from '@understudy/cluster/internal';
+import type { ReplicaSet } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
 import type { HttpRoute } from '@understudy/rpc-server';
 import pino from 'pino';
@@ -89,4 +89,13 @@ function loggerTo(target: ServerLogger, level: Config['logLevel']): Logger {
     }
   };
   return pino({ level, hooks: { logMethod } }, { write: () => undefined });
+}
+
+/** What is wrong with a set that a program has passed; null if nothing is. */
+function faultOfReplicaSet(set: ReplicaSet | null): string | null {
+  const missing = (['wanted', 'ordinalOf'] as const).find((name) => typeof set?.[name] !== 'function');
+  if (missing !== undefined) return `has no method ${missing}`;
+  const most = set?.maxVoters;
+  if (most == null) return null;
+  return Number.isInteger(most) && most >= 1 && most <= 9 ? null : 'maxVoters must be an integer from 1 to 9';
 }

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { MemberCommands } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal';
 import type { Caller } from '@understudy/mvcc';
 import {
   AlarmAction,
@@ -148,7 +148,7 @@ describe('a member that has not yet applied the entry that enables authenticatio
   });
 
   it('applies it before it lists members, even if the list need not be linearizable', async () => {
-    addClusterService(table, member, calls, {} as MemberCommands);
+    addClusterService(table, member, calls, {} as Automation['commands']);
     const { memberList } = ClusterService.methods;
     expect(await ask(memberList)).toHaveProperty('members');
     news.push(enable);

@@ -19,17 +19,16 @@ export {
   writeStandbyInfo,
 } from '@understudy/cluster/internal';
 export { Ballast, DiskFullError, explainDiskFull } from './ballast.js';
-export { ConfigError } from './config-error.js';
 export {
   archiveMember,
-  findStoppedMember,
   isUnused,
   lockStandby,
   makeDirectory,
   openDataDirectory,
   readStandbyInfo,
-  refuseEtcdDirectory,
-} from './data-directory.js';
+} from './compat/released-directory.js';
+export { ConfigError } from './config-error.js';
+export { findStoppedMember, refuseEtcdDirectory } from './data-directory.js';
 export {
   clusterFromFlags,
   DEFAULT_CLUSTER_TOKEN,

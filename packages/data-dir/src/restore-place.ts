@@ -6,11 +6,10 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { type DataDirectory, dataDirectoryOf, finishTree } from '@understudy/cluster/internal';
-import { renameDurably } from '@understudy/state-machine';
+import { type DataDirectory, dataDirectoryOf, isUnused } from '@understudy/cluster/internal';
 import { lockLevel } from '@understudy/store';
-import { ConfigError } from './config-error.js';
-import { isUnused } from './data-directory.js';
+import { finishTree, renameDurably } from '@understudy/store/internal';
+import { ConfigError, throwAsConfigError } from './config-error.js';
 
 export interface RestorePlace {
   /** Where the member is built. */
@@ -55,7 +54,7 @@ export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
  * its place.
  */
 export async function refuseRunningRestore(dataDir: string): Promise<void> {
-  if (!(await isUnused(dataDir))) return;
+  if (!(await isUnused(dataDir).catch(throwAsConfigError))) return;
   for (const folder of await restoreFolders(dataDir)) {
     const release = await lockLevel(folder).catch((cause: Error & { code?: string }) => {
       const detail =

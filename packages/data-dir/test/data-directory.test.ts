@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { directoryWith } from '../../cluster/test/files.js';
-import { archiveMember, isUnused, openDataDirectory, refuseEtcdDirectory } from '../src/data-directory.js';
+import { refuseEtcdDirectory } from '../src/data-directory.js';
+import { archiveMember, isUnused, openDataDirectory } from '../src/index.js';
 
 let directory: string;
 beforeEach(async () => {

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import type { MemberRecord } from '@understudy/state-machine';
 import { expect, it } from 'vitest';
 import { directoryWith, filesIn } from '../../cluster/test/files.js';
-import { isUnused } from '../src/data-directory.js';
+import { isUnused } from '../src/index.js';
 import { clusterFromFlags, namedMembers } from '../src/initial-cluster.js';
 import { restoreFounder } from '../src/restore-founder.js';
 import { smallSnapshot } from './small-snapshot.js';

@@ -15,7 +15,7 @@ import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-mac
 import { systemDisk } from '@understudy/store';
 import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { openDataDirectory } from '../src/data-directory.js';
+import { openDataDirectory } from '../src/index.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
 import { inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
 import { smallSnapshot } from './small-snapshot.js';

@@ -24,14 +24,12 @@ export {
   newerIncarnation,
   newMemberRecord,
   randomId,
-  readText,
-  renameDurably,
   type SetPolicy,
   type Silence,
   type StandbyOutcome,
   StandbyTable,
-  writeDurably,
 } from '@understudy/cluster/internal';
+export { readText, renameDurably, writeDurably } from '@understudy/store/internal';
 export type { AlarmsChanged } from './commands/alarms.js';
 export { type ApplyResult, applyCommand } from './commands/apply.js';
 export { ApplyCounts } from './commands/apply-counts.js';

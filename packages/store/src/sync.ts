@@ -1,5 +1,6 @@
 /** Syncs by path, as each system allows them. On macOS, Node's sync is `F_FULLFSYNC`, which also empties the drive's cache. */
-import { open } from 'node:fs/promises';
+import { chown, open, readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 
 /** What a file system answers if it has no sync for folders, as shared folders and some on a network. */
 const NO_FOLDER_SYNC: ReadonlySet<unknown> = new Set(['EINVAL', 'ENOTSUP']);
@@ -28,4 +29,16 @@ async function sync(path: string, flags: string): Promise<void> {
   } finally {
     await handle.close();
   }
+}
+
+/** Makes all files in `path` durable. If root runs this, they get the owner of `model`, who has to use them. */
+export async function finishTree(path: string, model: string): Promise<void> {
+  const owner = process.getuid?.() === 0 ? await stat(model) : null;
+  const finish = async (inside: string, isFolder: boolean): Promise<void> => {
+    const entries = isFolder ? await readdir(inside, { withFileTypes: true }) : [];
+    for (const entry of entries) await finish(join(inside, entry.name), entry.isDirectory());
+    if (owner !== null) await chown(inside, owner.uid, owner.gid);
+    await (isFolder ? syncFolder(inside) : syncFile(inside));
+  };
+  await finish(path, true);
 }

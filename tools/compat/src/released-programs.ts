@@ -82,13 +82,15 @@ function filesBelow(folder: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name));
 }
 
+const NOT_PROMISED = ['@understudy/testbed', '@understudy/cluster/internal'];
+
 /** Imports of other sources lead nowhere by now. Tests that start processes would start today's, which have their own. */
 function importsOnlyExports(file: string, seen = new Set<string>()): boolean {
   if (seen.has(file)) return true;
   seen.add(file);
   if (!existsSync(file) || file.includes('/e2e/')) return false;
   return [...readFileSync(file, 'utf8').matchAll(IMPORT)].every(([, specifier = '']) => {
-    if (!specifier.startsWith('.')) return specifier !== '@understudy/testbed';
+    if (!specifier.startsWith('.')) return !NOT_PROMISED.includes(specifier);
     return importsOnlyExports(resolve(dirname(file), specifier.replace(/\.js$/, '.ts')), seen);
   });
 }

@@ -1,6 +1,6 @@
 /** Runs `decide` at a start: probes as often as it asks for. */
 import { setTimeout } from 'node:timers/promises';
-import type { Ask, Decision, Dial, DiskState } from '@understudy/cluster/internal';
+import type { Decision, Dial, DiskState } from '@understudy/cluster/internal';
 import { formatId, randomId } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../config/config.js';
@@ -43,7 +43,7 @@ export async function askUntilDecided(
   probe: Probe,
   disk: DiskState,
   config: Config,
-): Promise<Exclude<Decision, Ask>> {
+): Promise<Exclude<Decision, { kind: 'ask' }>> {
   const options = withNonce(config);
   let decision = decide(disk, null, options);
   let answered = 0;

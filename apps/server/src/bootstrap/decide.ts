@@ -14,7 +14,6 @@ import {
   joinOrStandBy,
   remainStandby,
   reportsIn,
-  type StartRefusal,
   waitFor,
 } from '@understudy/cluster/internal';
 import { ConfigError, refuseOtherPlace } from '@understudy/data-dir';
@@ -79,7 +78,7 @@ function findPlace(answers: Answers, config: DecisionOptions): Decision {
 }
 
 /** `--initial-cluster` must list this machine by its name, with the URLs that it advertises. */
-function refuseIfMisplaced(config: Config): StartRefusal | null {
+function refuseIfMisplaced(config: Config): Decision | null {
   try {
     refuseOtherPlace(config);
     return null;
@@ -89,7 +88,7 @@ function refuseIfMisplaced(config: Config): StartRefusal | null {
   }
 }
 
-function refuseIfRemembered(clusterId: number, { machines }: Answers): StartRefusal | null {
+function refuseIfRemembered(clusterId: number, { machines }: Answers): Decision | null {
   const standby = machines.find((answer) => answer.kind === 'remembers' && answer.clusterId === formatId(clusterId));
   if (standby === undefined || reportsIn(machines).length > 0) return null;
   return refuseFlag(

@@ -1,6 +1,6 @@
 /** What the server adds to the inputs and the outcomes of the bootstrap decision. */
 
-import type { ProbeResult, StartRefusal } from '@understudy/cluster/internal';
+import type { Decision, ProbeResult } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
 import type { Config } from '../config/config.js';
 import type { RecordReading } from '../kubernetes/cluster-record.js';
@@ -20,10 +20,10 @@ export interface DecisionOptions extends Config {
   readonly nonce: string;
 }
 
-export function refuseFlag(flag: string, detail: string, finding?: string): StartRefusal {
+export function refuseFlag(flag: string, detail: string, finding?: string): Decision {
   return { kind: 'refuse', error: ConfigError.forFlag(flag, detail, { finding }) };
 }
 
-export function refuse(message: string): StartRefusal {
+export function refuse(message: string): Decision {
   return { kind: 'refuse', error: new ConfigError(message) };
 }

@@ -3,7 +3,6 @@
 import {
   type BootstrapOptions,
   type Decision,
-  initialDirectoriesIn,
   type MemberPlan,
   ownEntries,
   parseId,
@@ -82,7 +81,7 @@ export function startAsInitialMember(reports: readonly ClusterReport[], config: 
     clusterId,
     bootstrap: members,
     contacts: members.map(({ id, peerUrls }) => ({ id, peerUrls })),
-    founders: report === undefined ? {} : initialDirectoriesIn(report),
+    founders: (report && planJoin(own.id, report).founders) ?? {},
   };
   return ifWiped(clusterId, known, reports, config) ?? plan;
 }

@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 import { ConfigError, dataDirectoryOf } from '@understudy/data-dir';
-import { formatId, readText, writeDurably } from '@understudy/state-machine';
+import { formatId } from '@understudy/state-machine';
+import { readText, writeDurably } from '@understudy/store/internal';
 import type { Environment } from '../environment.js';
 
 const FILE = 'wiped';

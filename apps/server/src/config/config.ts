@@ -1,8 +1,8 @@
 /** The whole configuration of a server, resolved and checked. No other code reads options, flags or the environment. */
 import { resolve } from 'node:path';
-import { definedSettings, faultOfPolicy } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';
+import { definedSettings, faultOfPolicy } from '@understudy/membership/internal';
 import { parseAuthToken } from './auth-token.js';
 import { backupConfig, restoreSource } from './backup-config.js';
 import { bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';

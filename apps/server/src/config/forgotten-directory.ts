@@ -3,7 +3,8 @@
  * machine must not start as an empty one.
  */
 import { resolve } from 'node:path';
-import { ConfigError, isUnused } from '@understudy/data-dir';
+import { isUnused } from '@understudy/cluster/internal';
+import { ConfigError } from '@understudy/data-dir';
 import type { Config } from './config.js';
 
 /** Throws ConfigError if etcd's variables lead to a new directory, while the one without them has the data of a member. */
@@ -15,7 +16,8 @@ export async function refuseForgottenData(
   const isNamed = choosing.includes('ETCD_NAME');
   const isChosen = choosing.includes('ETCD_DATA_DIR') || (isNamed && dataDir === resolve(`${name}.understudy`));
   const withoutThem = resolve(`${isNamed ? 'default' : name}.understudy`);
-  if (!isChosen || withoutThem === dataDir || !(await isUnused(dataDir)) || (await isUnused(withoutThem))) return;
+  const isNew = (path: string) => isUnused(path).catch((error: unknown) => Promise.reject(ConfigError.from(error)));
+  if (!isChosen || withoutThem === dataDir || !(await isNew(dataDir)) || (await isNew(withoutThem))) return;
   throw ConfigError.forFlag(
     'data-dir',
     `${choosing.join(' and ')} would start a new member in ${dataDir}, but ${withoutThem} has the data of one; choose one with --data-dir`,

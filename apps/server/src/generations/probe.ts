@@ -1,8 +1,8 @@
 /** Asks every machine that may belong to a cluster: those that the names list, and those that are known otherwise. */
 
-import { type Answer, addressUrl, type Dial, survey } from '@understudy/cluster/internal';
+import { type Answer, type Dial, survey } from '@understudy/cluster/internal';
 import { withTimeout } from '@understudy/waiting';
-import { dnsSourceDeps, lookUpAll, markIfIndirect } from '../bootstrap/sources/dns.js';
+import { addressUrl, dnsSourceDeps, lookUpAll, markIfIndirect } from '../bootstrap/sources/dns.js';
 import type { Config } from '../config/config.js';
 import { memberUrlsIn } from './census.js';
 import { GENERATION_HEADER, generationIn, type Sighting } from './report.js';

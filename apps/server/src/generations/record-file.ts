@@ -1,7 +1,7 @@
 /** The file with a machine's `GenerationRecord`. */
 import { join } from 'node:path';
-import { readText, writeDurably } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import { type GenerationRecord, NO_RECORD } from './state.js';
 
 const FILE = 'generation.json';

@@ -3,8 +3,8 @@
  * request, since the kubelet replaces them.
  */
 import { join } from 'node:path';
-import { causeOf, fetchAnswer } from '@understudy/cluster/internal';
-import { readText } from '@understudy/state-machine';
+import { fetchAnswer } from '@understudy/cluster/internal';
+import { readText } from '@understudy/store/internal';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';
 
@@ -60,7 +60,7 @@ export class KubernetesApi {
       });
       return { status, json, namespace };
     } catch (cause) {
-      throw new Error(`the API at ${apiUrl} cannot be asked: ${causeOf(cause as Error, API_TIMEOUT_MS)}`, { cause });
+      throw new Error(`the API at ${apiUrl} cannot be asked: ${(cause as Error).message}`, { cause });
     }
   }
 

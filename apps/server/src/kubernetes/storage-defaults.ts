@@ -5,8 +5,8 @@
  */
 import { join } from 'node:path';
 import { dataDirectoryOf, ownerOfArchive } from '@understudy/data-dir';
-import { readText, writeDurably } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';
 import { parseBoolean } from '../config/flags/flag.js';
 import { sharedStorageValues } from '../config/shared-flags.js';

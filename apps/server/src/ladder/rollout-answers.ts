@@ -1,9 +1,11 @@
 /** The leader's answers to machines that have just started, and ask whether a rollout may go on. */
 
-import type { CurrentPolicy, LadderExecutor } from '@understudy/cluster/internal';
+import type { Automation, TimeLimit } from '@understudy/cluster/internal';
 import { type ClusterView, checkRollout } from '@understudy/membership';
 import type { Member } from '../member/member.js';
 import type { Inspector } from './inspection/inspector.js';
+
+type Executor = Pick<Automation<TimeLimit, Inspector>['executor'], 'view' | 'inspector'>;
 
 /** A member that has not asked for so long is taken to be ready. Longer than the usual interval of probes. */
 const WAITING_MS = 30_000;
@@ -12,12 +14,12 @@ const MISSED_HEARTBEATS = 2;
 
 export class RolloutAnswers {
   readonly #member: Member;
-  readonly #policy: CurrentPolicy;
-  readonly #executor: Pick<LadderExecutor<Inspector>, 'view' | 'inspector'>;
+  readonly #policy: Automation['policy'];
+  readonly #executor: Executor;
   /** When each member was last told to wait, on the clock of `performance.now()`. */
   readonly #heldAtMs = new Map<number, number>();
 
-  constructor(member: Member, policy: CurrentPolicy, executor: Pick<LadderExecutor<Inspector>, 'view' | 'inspector'>) {
+  constructor(member: Member, policy: Automation['policy'], executor: Executor) {
     this.#member = member;
     this.#policy = policy;
     this.#executor = executor;

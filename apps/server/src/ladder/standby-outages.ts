@@ -1,6 +1,5 @@
 /** The standbys that have become unreachable, for the status and for events. Pure. */
 
-import { listed } from '@understudy/cluster/internal';
 import type { StandbyView } from '@understudy/membership';
 
 /** After an election or a restart, a standby needs a moment to find the leader. */
@@ -16,8 +15,14 @@ export function unreachableStandbys(standbys: readonly StandbyView[], nowMs: num
 
 /** `standby s1 is unreachable`, `16 standbys are unreachable (s1, s2, s3 and 13 more)` */
 export function describeStandbys(standbys: readonly StandbyView[], state: string): string {
-  const names = standbys.map(({ name }) => name).sort();
+  const names = standbys.map(({ name }) => name);
   if (names.length === 1) return `standby ${names[0]} is ${state}`;
-  const more = names.length > MAX_NAMED ? [`${names.length - MAX_NAMED} more`] : [];
-  return `${names.length} standbys are ${state} (${listed([...names.slice(0, MAX_NAMED), ...more])})`;
+  return `${names.length} standbys are ${state} (${listed(names, MAX_NAMED)})`;
+}
+
+/** Sorts the names, and counts those beyond `max`: `a`, `a and b`, `a, b and 3 more`. */
+export function listed(names: readonly string[], max: number): string {
+  const words = names.toSorted().slice(0, max);
+  if (names.length > max) words.push(`${names.length - max} more`);
+  return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
 }

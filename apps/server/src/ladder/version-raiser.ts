@@ -87,7 +87,7 @@ export class VersionRaiser {
 
   get #isPending(): boolean {
     const { node, state } = this.#member;
-    // Before an entry of its own term is applied, a leader may not know that a member has gone back.
+    // Before an entry of its own term is applied, a leader may not know that a member was downgraded.
     if (node.isLeader && state.applied.term === node.term) return state.version < NEWEST_CLUSTER_VERSION;
     this.#steadyChecks = 0;
     return false;

@@ -1,6 +1,6 @@
 /** etcdserverpb.Maintenance: status, alarms, hashes, disk space, moving the leader. Snapshots are in `snapshot-save.ts`. */
 
-import { Leadership, type MemberCommands, ownFault } from '@understudy/cluster/internal';
+import { type Automation, Leadership, ownFault } from '@understudy/cluster/internal';
 import { describeFault } from '@understudy/membership';
 import {
   AlarmAction,
@@ -38,7 +38,7 @@ export function addMaintenanceService(
   member: Member,
   peers: LeaderCalls,
   access: Access,
-  memberCommands: MemberCommands,
+  memberCommands: Automation['commands'],
 ): void {
   const { methods } = MaintenanceService;
   const defragmentation = new Defragmentation(member);
@@ -157,7 +157,7 @@ class Defragmentation {
 
 async function moveLeader(
   member: Member,
-  memberCommands: MemberCommands,
+  memberCommands: Automation['commands'],
   { targetId }: MoveLeaderRequest,
 ): Promise<MoveLeaderResponse> {
   if (!member.node.isLeader) throw RpcError.from(etcdErrors.notLeader);

@@ -1,5 +1,5 @@
 /** Asks a client port for the peer URLs of its cluster. A standby redirects the request to a member. */
-import { type Dial, fetchAnswer, fetchJson } from '@understudy/cluster/internal';
+import { type Dial, fetchAnswer } from '@understudy/cluster/internal';
 import { StandbyService } from '@understudy/protocol';
 
 /** It is answered without authentication. */
@@ -12,11 +12,12 @@ const MAX_REDIRECTS = 3;
 /** Empty if `url` is not a client URL. Never rejects. */
 export async function locatePeers(url: string, dial: Dial, timeoutMs: number): Promise<string[]> {
   const options = { dial, timeoutMs, body: '{}', redirects: MAX_REDIRECTS };
-  const answer = await fetchAnswer(`${url}${LOCATE_PATH}`, options).catch(() => null);
+  const ask = (path = '') => fetchAnswer(`${url}${path}`, options).catch(() => null);
+  const answer = await ask(LOCATE_PATH);
   if (answer === null) return [];
   const located = peerUrlsIn(answer.json);
   if (located.length > 0) return located;
-  return listIn(await fetchJson(`${url}${MEMBER_LIST_PATH}`, options), 'members').flatMap(peerUrlsIn);
+  return listIn((await ask(MEMBER_LIST_PATH))?.json, 'members').flatMap(peerUrlsIn);
 }
 
 function peerUrlsIn(json: unknown): string[] {

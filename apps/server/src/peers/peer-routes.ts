@@ -5,7 +5,7 @@
  */
 
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { CALLER_HEADER, MEMBERS_PATH, type PeerEndpoint, parseId, peerUrlIn } from '@understudy/cluster/internal';
+import { MEMBERS_PATH, type PeerEndpoint, parseId } from '@understudy/cluster/internal';
 import { type InspectRequest, InspectResponse, toJson } from '@understudy/protocol';
 import {
   answerJson,
@@ -63,10 +63,9 @@ export function createPeerServer(deps: PeerPortDeps, tls: TlsCertificates | null
 function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerResponse): void {
   const path = pathOf(request);
   const { endpoint } = deps;
-  endpoint.greet(request, response);
+  const callerUrl = endpoint.greet(request, response);
   for (const listener of path === MEMBERS_PATH ? deps.membersListeners : []) {
-    const headers = listener(peerUrlIn(request.headers[CALLER_HEADER]));
-    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+    for (const [name, value] of Object.entries(listener(callerUrl))) response.setHeader(name, value);
   }
   const query = new URLSearchParams(request.url?.split('?', 2)[1]);
   const ids = (name: string): number[] => query.getAll(name).map((id) => parseId(id) || 0);

@@ -1,6 +1,6 @@
 /** What /livez, /readyz, /health, gRPC health, /version and /metrics say of a member. */
 
-import { diskFault } from '@understudy/cluster/internal';
+import { ownFault } from '@understudy/cluster/internal';
 import { type ProbeSource, toRpcError } from '@understudy/rpc-server';
 import { clusterVersion } from '../member/cluster-version.js';
 import { DETECTORS } from '../member/health/detectors.js';
@@ -56,7 +56,7 @@ export function openProbes(
     },
     checked: (probe, name, good) => metrics.probes.checked(probe, name, good),
     metrics: async () => {
-      if (diskFault(node) !== 'disk-stalled') await state.diskUsage.look();
+      if (ownFault(node) !== 'disk-stalled') await state.diskUsage.look();
       return { contentType: metrics.contentType, text: await metrics.text() };
     },
   };

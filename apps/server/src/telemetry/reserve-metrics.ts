@@ -1,5 +1,4 @@
 /** What the cluster has in reserve: machines, as the leader sees them, and memory for the state. */
-import { countBy } from '@understudy/cluster/internal';
 import { type ClusterView, failureTolerance, MemberRole, type StandbyView, verdictOf } from '@understudy/membership';
 import type { Memory } from '@understudy/mvcc';
 import type { Registry } from 'prom-client';
@@ -40,8 +39,8 @@ function memberRows({ members }: ClusterView): Row[] {
 }
 
 function standbyRows(view: ClusterView): Row[] {
-  const counts = countBy(view.standbys, (standby) => stateOf(view, standby));
-  return STANDBY_STATES.map((state) => [{ state }, counts.get(state) ?? 0]);
+  const states = view.standbys.map((standby) => stateOf(view, standby));
+  return STANDBY_STATES.map((state) => [{ state }, states.filter((one) => one === state).length]);
 }
 
 function stateOf(view: ClusterView, standby: StandbyView): (typeof STANDBY_STATES)[number] {

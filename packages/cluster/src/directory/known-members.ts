@@ -5,8 +5,8 @@
 import { join } from 'node:path';
 import type { ConfState } from '@understudy/raft-core';
 import { crc32c, type Disk, systemDisk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import type { MemberRecord } from '../records/member-record.js';
-import { readText, writeDurably } from './durable-file.js';
 
 const FILE = 'known-members';
 const VERSION = 1;

@@ -8,6 +8,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Disk, makeScratchDirectory } from '@understudy/store';
+import { finishTree } from '@understudy/store/internal';
 import { WalLevel, type WalLevelOptions } from '@understudy/wal-level';
 import type { MemberState } from '../tables/member-state.js';
 import {
@@ -21,7 +22,7 @@ import { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } fro
 import { matchLogAndState } from './log-and-state.js';
 import { withNewMemberId } from './new-member-id.js';
 import { recordRecovery } from './recovered-clusters.js';
-import { copyDisk, createMember, finishTree, replaceMember } from './replace-member.js';
+import { copyDisk, createMember, replaceMember } from './replace-member.js';
 import { lockStandby, STANDBY_LOCK } from './standby-lock.js';
 
 interface OpenedState {

@@ -5,8 +5,8 @@
 
 import { join } from 'node:path';
 import { type Disk, systemDisk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import { formatId } from '../records/member-id.js';
-import { readText, writeDurably } from './durable-file.js';
 import type { ForcedCluster } from './force-new-cluster.js';
 import { writeKnownMembers } from './known-members.js';
 

@@ -3,9 +3,10 @@
  * and durable. After a failure or a crash, there is either the old member or the new one.
  */
 import { constants } from 'node:fs';
-import { chown, copyFile, link, mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Disk, syncFile, syncFolder, systemDisk } from '@understudy/store';
+import { type Disk, systemDisk } from '@understudy/store';
+import { finishTree } from '@understudy/store/internal';
 import { DirectoryError } from '../runtime/errors.js';
 import {
   commitCopy,
@@ -78,16 +79,4 @@ async function copyTree(from: string, to: string): Promise<void> {
     else if (/\.(ldb|values)$/.test(entry.name)) await link(source, target).catch(() => copyFile(source, target));
     else if (entry.name !== 'LOCK') await copyFile(source, target, constants.COPYFILE_FICLONE);
   }
-}
-
-/** Makes all files in `path` durable. If root runs this, they get the owner of `model`, who has to use them. */
-export async function finishTree(path: string, model: string): Promise<void> {
-  const owner = process.getuid?.() === 0 ? await stat(model) : null;
-  const finish = async (inside: string, isFolder: boolean): Promise<void> => {
-    const entries = isFolder ? await readdir(inside, { withFileTypes: true }) : [];
-    for (const entry of entries) await finish(join(inside, entry.name), entry.isDirectory());
-    if (owner !== null) await chown(inside, owner.uid, owner.gid);
-    await (isFolder ? syncFolder(inside) : syncFile(inside));
-  };
-  await finish(path, true);
 }

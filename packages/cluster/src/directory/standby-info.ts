@@ -5,10 +5,10 @@
  */
 import { join } from 'node:path';
 import { type Disk, systemDisk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import { formatId, randomId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { DirectoryError } from '../runtime/errors.js';
-import { readText, writeDurably } from './durable-file.js';
 
 export const STANDBY_FILE = 'standby.json';
 const FORMAT_VERSION = 1;

@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import type { Disk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import { dataDirectoryOf } from '../directory/data-directory.js';
-import { readText, writeDurably } from '../directory/durable-file.js';
 
 /** Two lines of URLs: the present ones, and the former ones. */
 const FILE = 'peer-urls';

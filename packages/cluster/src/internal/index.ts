@@ -41,7 +41,6 @@ export {
   partsOf,
   setMemberAside,
 } from '../directory/data-directory.js';
-export { readText, renameDurably, writeDurably } from '../directory/durable-file.js';
 export type { ForcedCluster } from '../directory/force-new-cluster.js';
 export {
   type KnownMembers,
@@ -54,7 +53,7 @@ export { matchLogAndState } from '../directory/log-and-state.js';
 export { batchesAfter } from '../directory/log-batches.js';
 export { recoverMember, rehearseRecovery } from '../directory/recover-member.js';
 export { readRecoveredClusters } from '../directory/recovered-clusters.js';
-export { createMember, finishTree } from '../directory/replace-member.js';
+export { createMember } from '../directory/replace-member.js';
 export {
   clearStandbyInfo,
   newStandbyInfo,
@@ -65,7 +64,7 @@ export {
 export { lockStandby } from '../directory/standby-lock.js';
 export { relationTo, whyUnexpected } from '../identity/compare.js';
 export { reportsToFollow } from '../identity/followed-cluster.js';
-export { type Acknowledged, type Identity, identityIn } from '../identity/identity.js';
+export { type Identity, identityIn } from '../identity/identity.js';
 export {
   asInitialDirectories,
   type InitialDirectories,
@@ -75,23 +74,22 @@ export { type KeptData, SetAsideData } from '../identity/set-aside-data.js';
 export { type Check, SurveyLoop } from '../identity/survey-loop.js';
 export { type Automation, startAutomation } from '../ladder/automation.js';
 export { roleOf } from '../ladder/cluster-view.js';
-export { CurrentPolicy, definedSettings, faultOfPolicy, settingsAsText } from '../ladder/current-policy.js';
+export { CurrentPolicy } from '../ladder/current-policy.js';
 export type { LoggedDecision, PlanStats } from '../ladder/decision-log.js';
 export { Departures } from '../ladder/departures.js';
-export { Alarms, type ExecuteActionDeps, executeAction } from '../ladder/execute-action.js';
-export { countBy, type ExecutorDeps, LadderExecutor } from '../ladder/executor.js';
+export { type ExecutorDeps, LadderExecutor } from '../ladder/executor.js';
 export { followOwnMark } from '../ladder/leave-mark.js';
 export { MemberCommands, RefusedChange } from '../ladder/member-commands.js';
-export { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from '../ladder/operator-change.js';
-export { plannedChange, recordOf } from '../ladder/planned-change.js';
-export { faultOfReplicaSet, type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
+export { type NewMember, operatorChange } from '../ladder/operator-change.js';
+export { plannedChange } from '../ladder/planned-change.js';
+export { type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
 export type { MachineHost, MemberHost } from '../machine/host.js';
 export { type LeaveAnswer, MemberMode, MemberRejectedError, type MemberStart } from '../machine/member-mode.js';
 export type { ClusterChange, ModeEnd } from '../machine/mode.js';
 export { type Machine, runMachine } from '../machine/run-machine.js';
 export type { StandbyMode } from '../machine/standby-mode.js';
 export { DiskProbe } from '../member/health/disk-probe.js';
-export { diskFault, ownFault } from '../member/health/faults.js';
+export { ownFault } from '../member/health/faults.js';
 export { OwnHealth, type WatchedStorage } from '../member/health/own-health.js';
 export { peerFaults, unconnectedVoters } from '../member/health/peer-faults.js';
 export type { IdentityStatus } from '../member/identity/conflict-reports.js';
@@ -101,41 +99,25 @@ export { Leadership } from '../member/leadership.js';
 export type { Dials, IdentityOptions, LocalMachine } from '../member/local-machine.js';
 export type { LocalMember, TimeLimit } from '../member/local-member.js';
 export { closeLog, createLog, type OpenedLog, resumeLog } from '../member/member-log.js';
-export { listed, memberName, nameById, namedMember, nameOf } from '../member/member-name.js';
+export { nameById, namedMember, nameOf } from '../member/member-name.js';
 export { PublishLoop, publishMember } from '../member/publish-loop.js';
 export { type ClusterMember, memberReport } from '../member/start-member.js';
 export type { Tasks } from '../member/tasks.js';
-export { addressUrl, type Destination, describeDestination, destinationsOf, dialTo } from '../net/addresses.js';
+export { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 export type { Dial } from '../net/dial.js';
-export { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
+export { fetchAnswer } from '../net/fetch-json.js';
 export { canonicalUrl, hostOf, isWildcard, sameUrls, withHost } from '../net/urls.js';
 export { admit } from '../peers/admission.js';
-export {
-  bareReport,
-  type ClusterMemory,
-  machineInHeaders,
-  memoryHeaders,
-  memoryInHeaders,
-  peerUrlIn,
-  standbyMemory,
-} from '../peers/cluster-memory.js';
-export {
-  type Answer,
-  askCluster,
-  CALLER_HEADER,
-  findCluster,
-  MEMBERS_PATH,
-  reportsIn,
-  survey,
-} from '../peers/discovery.js';
-export { findRollbackInReports, newIncarnation } from '../peers/incarnation.js';
-export { acknowledgedTo, findRollback, IncarnationHistory } from '../peers/incarnation-history.js';
+export { bareReport, type ClusterMemory, memoryInHeaders, standbyMemory } from '../peers/cluster-memory.js';
+export { type Answer, askCluster, findCluster, MEMBERS_PATH, reportsIn, survey } from '../peers/discovery.js';
+export { fetchFrom } from '../peers/fetch-from.js';
+export { newIncarnation } from '../peers/incarnation.js';
+export { acknowledgedTo, IncarnationHistory } from '../peers/incarnation-history.js';
 export { knownPeers } from '../peers/known-peers.js';
 export { PeerAddresses } from '../peers/peer-addresses.js';
 export { type EndpointMember, PeerEndpoint } from '../peers/peer-endpoint.js';
 export { type MemberRejection, Rejections, rejectionByPeer, rejectionByState } from '../peers/rejection.js';
-export { answerForSecret, askForSecret } from '../peers/secret-comparison.js';
-export { MAX_LISTED_SECRETS, proofOf } from '../peers/secret-proof.js';
+export { MAX_LISTED_SECRETS } from '../peers/secret-proof.js';
 export {
   type ConfChangeContext,
   decodeConfChangeContext,
@@ -144,7 +126,6 @@ export {
 export {
   encodeLadderCommand,
   type LeaveMark,
-  ladderCodec,
   type RaiseVersion,
   type SetDrain,
   type SetLeave,
@@ -174,18 +155,14 @@ export type {
   StandbyRecord,
   StandbyReportRecord,
 } from '../records/standby-record.js';
-export { readVersioned, withVersion } from '../records/versioned-json.js';
 export { Registrar } from '../registry/registrar.js';
-export { StandbyAdmission } from '../registry/standby-admission.js';
 export type { StandbyRegistry } from '../registry/standby-registry.js';
-export { StandbyStream } from '../registry/standby-stream.js';
 export { startReplicaOn } from '../replica/start-replica.js';
 export type { Advice } from '../runtime/advice.js';
 export { deferred } from '../runtime/deferred.js';
 export { ClusterError, DirectoryError } from '../runtime/errors.js';
-export { libraryLogger } from '../runtime/logger.js';
 export { repeat, repeatWithTime, type TickSource } from '../runtime/repeat.js';
-export { findOwnRecord, searchCluster } from '../standby/cluster-search.js';
+export { searchCluster } from '../standby/cluster-search.js';
 export { watchVoter } from '../standby/leader-watch.js';
 export { type ConnectToMember, linkToLeader } from '../standby/registration-link.js';
 export { RegistrationSession } from '../standby/registration-session.js';
@@ -195,16 +172,15 @@ export {
   type AutomaticRemoval,
   AutomationTable,
   LADDER_PREFIX,
-  LADDER_TABLE_END,
   type LadderOutcome,
   ladderRow,
   ladderRowContent,
 } from '../tables/automation-table.js';
-export { applyChange, refuseChange } from '../tables/conf-changes.js';
+export { applyChange, refuseChange, TABLE_KEYS, tableOf } from '../tables/conf-changes.js';
 export { hasLeft, type KnownMembership } from '../tables/has-left.js';
 export { clusterReport, protocolOf } from '../tables/member-state.js';
-export { MEMBER_PREFIX, MEMBER_TABLE_END, MemberTable } from '../tables/member-table.js';
-export { STANDBY_PREFIX, STANDBY_TABLE_END, type StandbyOutcome, StandbyTable } from '../tables/standby-table.js';
+export { MemberTable } from '../tables/member-table.js';
+export { type StandbyOutcome, StandbyTable } from '../tables/standby-table.js';
 export {
   type PublishOutcome,
   type TableCommand,

@@ -4,7 +4,6 @@
  */
 
 import {
-  formatPolicySettings,
   type Policy,
   type PolicyBasis,
   type PolicyResult,
@@ -90,25 +89,4 @@ export class CurrentPolicy {
     this.#deps.logger.warn({ field: result.field, text: result.text }, 'a policy setting is invalid for this member');
     return this.#resolveSet(rest);
   }
-}
-
-/** Name and value of every setting, as written. */
-export function settingsAsText(settings: PolicySettings): [name: string, value: string][] {
-  return formatPolicySettings(settings).map((word) => {
-    const cut = word.indexOf('=');
-    return [word.slice(0, cut), word.slice(cut + 1)];
-  });
-}
-
-/** Why these settings cannot be used; null if they can. */
-export function faultOfPolicy(given: PolicySettings, basis: PolicyBasis): string | null {
-  const result = resolvePolicy(given, basis);
-  if (!result.ok) return result.text;
-  const known = Object.keys(result.policy).filter((name) => name !== 'activeSizeBy');
-  const unknown = Object.keys(definedSettings(given)).find((name) => !known.includes(name));
-  return unknown === undefined ? null : `${JSON.stringify(unknown)} is not one of ${known.join(', ')}`;
-}
-
-export function definedSettings(given: PolicySettings): PolicySettings {
-  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined && value !== null));
 }

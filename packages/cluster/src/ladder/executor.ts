@@ -261,7 +261,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   }
 }
 
-export function countBy<T>(items: readonly T[], key: (item: T) => string): Map<string, number> {
+function countBy<T>(items: readonly T[], key: (item: T) => string): Map<string, number> {
   const counts = new Map<string, number>();
   for (const item of items) counts.set(key(item), (counts.get(key(item)) ?? 0) + 1);
   return counts;

@@ -24,7 +24,6 @@ import {
   type RefusalReason,
 } from '@understudy/membership';
 import { type SizingCommand, sizeAfter } from '@understudy/membership/internal';
-import type { ConfChange } from '@understudy/raft-core';
 import { RaftNodeError } from '@understudy/raft-node';
 import { withTimeout } from '@understudy/waiting';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
@@ -34,7 +33,7 @@ import { unknownMember } from '../runtime/errors.js';
 import type { CurrentPolicy } from './current-policy.js';
 import { setActiveSize } from './execute-action.js';
 import type { LadderExecutor } from './executor.js';
-import { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from './operator-change.js';
+import { type NewMember, type OperatorCommand, operatorChange } from './operator-change.js';
 import { SYSTEM_ID_AND_CLOCK, unusedId } from './planned-change.js';
 
 /** How long a command waits for a change that is under way, unless its caller has less time. */
@@ -70,7 +69,6 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   async add(given: NewMember, call: Call): Promise<number> {
     const { member, policy } = this.#deps;
     const id = unusedId(member.state.members, SYSTEM_ID_AND_CLOCK);
-    const change = addition({ ...given, id, addedAtMs: Date.now() }, policy.version);
     await this.#attempt(call, async () => {
       const { role, peerUrls, replaces = 0 } = given;
       this.#validate((view) =>
@@ -78,57 +76,57 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
           ? checkAddMember(view, { id, role, peerUrls }, policy.policy, this.#options)
           : checkReplace(view, { id, peerUrls, replaces }, policy.policy),
       );
-      await this.#change(change, call);
+      await this.#change({ ...given, type: 'add', id, addedAtMs: Date.now() }, call);
     });
     return id;
   }
 
   remove(id: number, call: Call): Promise<void> {
     return this.#attempt(call, async () => {
-      const record = this.#find(id);
+      this.#requireMember(id);
       this.#validate((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
-      await this.#withSize('remove', id, () => this.#change(removal(record), call));
+      await this.#withSize('remove', id, () => this.#change({ type: 'remove', id }, call));
     });
   }
 
   update(id: number, peerUrls: readonly string[], call: Call): Promise<void> {
     return this.#attempt(call, async () => {
-      const record = this.#find(id);
+      this.#requireMember(id);
       this.#validate((view) => checkUpdate(view, id, peerUrls));
-      await this.#change(urlUpdate(record, peerUrls), call);
+      await this.#change({ type: 'update', id, peerUrls }, call);
     });
   }
 
   promote(id: number, call: Call): Promise<void> {
     return this.#attempt(call, async () => {
       const { policy } = this.#deps;
-      const record = this.#find(id);
+      this.#requireMember(id);
       this.#validate((view) => checkPromote(view, id, policy.policy, this.#options));
-      await this.#change(promotionToVoter(record, policy.version), call);
+      await this.#change({ type: 'promote', id }, call);
     });
   }
 
   /** The voter stays as a learner that only a command promotes. */
   demote(id: number, call: Call): Promise<void> {
     return this.#attempt(call, async () => {
-      const record = this.#find(id);
+      this.#requireMember(id);
       // Demoting a voter removes a vote, exactly as removing the voter does.
       this.#validate((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
-      await this.#withSize('remove', id, () => this.#change(demotion(record), call));
+      await this.#withSize('remove', id, () => this.#change({ type: 'demote', id }, call));
     });
   }
 
   /** Adds a learner that replaces a voter: it is promoted when it is in sync, and then the voter is removed. */
   replace(id: number, given: Pick<MemberRecord, 'peerUrls' | 'zone' | 'addedAs'>, call: Call): Promise<number> {
-    this.#find(id);
+    this.#requireMember(id);
     return this.add({ role: 'join', ...given, replaces: id }, call);
   }
 
   /** Replaces a voter by a standby or by an existing learner. */
   async replaceByStandby(id: number, call: Call): Promise<void> {
-    this.#find(id);
+    this.#requireMember(id);
     this.#validate((view) => checkReplaceByStandby(view, id, this.#deps.policy.policy));
     this.#validate((view) => checkDrain(view, id, this.#deps.policy.policy));
     await this.#markDraining(id, true, call);
@@ -137,7 +135,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   /** Marks a member to be replaced and removed automatically, or removes the mark. */
   async drain(id: number, draining: boolean, call: Call): Promise<void> {
     const { policy } = this.#deps;
-    this.#find(id);
+    this.#requireMember(id);
     this.#validate((view) => (draining ? checkDrain(view, id, policy.policy) : checkDrainCancel(view, id)));
     await this.#withSize(draining ? 'drain' : 'cancel-drain', id, () => this.#markDraining(id, draining, call));
   }
@@ -244,9 +242,10 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     if (!outcome.ok) throw member.convertError(unknownMember(formatId(id)));
   }
 
-  async #change(change: ConfChange, call: Call): Promise<void> {
+  async #change(command: OperatorCommand, call: Call): Promise<void> {
     const options = call.timeoutMs === undefined ? {} : { timeoutMs: call.timeoutMs };
-    await this.#deps.member.node.changeMembership(change, options);
+    const { node, state } = this.#deps.member;
+    await node.changeMembership(operatorChange(command, state), options);
   }
 
   #validate(check: (view: ClusterView) => CheckResult): void {
@@ -260,9 +259,8 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     return this.#deps.member.convertError(new RaftNodeError('not-leader', 'this member no longer leads'));
   }
 
-  #find(id: number): MemberRecord {
-    const record = this.#deps.member.state.members.get(id);
-    if (record === undefined) throw this.#deps.member.convertError(unknownMember(formatId(id)));
-    return record;
+  #requireMember(id: number): void {
+    const { member } = this.#deps;
+    if (member.state.members.get(id) === undefined) throw member.convertError(unknownMember(formatId(id)));
   }
 }

@@ -3,7 +3,8 @@ import type { AddRequest } from '@understudy/membership';
 import { type ConfChange, ConfChangeType } from '@understudy/raft-core';
 import type { ConfChangeContext } from '../records/conf-change-context.js';
 import { type MemberRecord, newMemberRecord } from '../records/member-record.js';
-import { changeOf } from './planned-change.js';
+import type { ClusterTables } from '../tables/conf-changes.js';
+import { changeOf, recordOf } from './planned-change.js';
 
 type Given = 'addedAs' | 'zone' | 'promotion' | 'triggers' | 'replaces';
 
@@ -12,32 +13,38 @@ export interface NewMember extends Partial<Pick<MemberRecord, Given>> {
   readonly peerUrls: readonly string[];
 }
 
-export function addition(
-  { role, ...given }: NewMember & Pick<MemberRecord, 'id' | 'addedAtMs'>,
-  policyVersion: number,
-): ConfChange {
-  const promotion = role === 'join' ? 'join' : (given.promotion ?? 'manual');
-  const record = newMemberRecord({ ...given, reader: role === 'reader', promotion });
-  return role === 'voter' ? promotionToVoter(record, policyVersion) : single(ConfChangeType.AddLearnerNode, record);
+export type OperatorCommand =
+  | ({ readonly type: 'add'; readonly id: number; readonly addedAtMs: number } & NewMember)
+  | { readonly type: 'promote' | 'demote' | 'remove'; readonly id: number }
+  | { readonly type: 'update'; readonly id: number; readonly peerUrls: readonly string[] };
+
+/** The learner no longer replaces anyone; otherwise it would be promoted again. */
+const DEMOTED = { promotion: 'manual', triggers: {}, pinnedAtVersion: null, replaces: 0 } as const;
+
+/** Unless the command adds a member, the tables must have it. */
+export function operatorChange(command: OperatorCommand, tables: ClusterTables): ConfChange {
+  if (command.type === 'add') {
+    const { type: _type, role, ...given } = command;
+    const promotion = role === 'join' ? 'join' : (given.promotion ?? 'manual');
+    const added = newMemberRecord({ ...given, reader: role === 'reader', promotion });
+    return role === 'voter' ? promotionToVoter(added, tables) : single(ConfChangeType.AddLearnerNode, added);
+  }
+  const record = recordOf(tables, command.id);
+  switch (command.type) {
+    case 'promote':
+      return promotionToVoter(record, tables);
+    case 'demote':
+      return single(ConfChangeType.AddLearnerNode, { ...record, ...DEMOTED });
+    case 'remove':
+      return single(ConfChangeType.RemoveNode, record, { withdrawn: true });
+    case 'update':
+      return single(ConfChangeType.UpdateNode, { ...record, peerUrls: command.peerUrls });
+  }
 }
 
 /** A voter that an operator has made is pinned until the size is set again. */
-export function promotionToVoter(record: MemberRecord, policyVersion: number): ConfChange {
-  return single(ConfChangeType.AddNode, { ...record, pinnedAtVersion: policyVersion });
-}
-
-/** The learner no longer replaces anyone; otherwise it would be promoted again. */
-export function demotion(record: MemberRecord): ConfChange {
-  const asLearner = { promotion: 'manual', triggers: {}, pinnedAtVersion: null, replaces: 0 } as const;
-  return single(ConfChangeType.AddLearnerNode, { ...record, ...asLearner });
-}
-
-export function removal(record: MemberRecord): ConfChange {
-  return single(ConfChangeType.RemoveNode, record, { withdrawn: true });
-}
-
-export function urlUpdate(record: MemberRecord, peerUrls: readonly string[]): ConfChange {
-  return single(ConfChangeType.UpdateNode, { ...record, peerUrls });
+function promotionToVoter(record: MemberRecord, { ladder }: ClusterTables): ConfChange {
+  return single(ConfChangeType.AddNode, { ...record, pinnedAtVersion: ladder.policyVersion });
 }
 
 function single(type: ConfChangeType, record: MemberRecord, context: Partial<ConfChangeContext> = {}): ConfChange {

@@ -29,11 +29,3 @@ export function replicasOf(set: ReplicaSet | undefined): Replicas | null {
   const count = set?.wanted() ?? 0;
   return Number.isSafeInteger(count) && count > 0 ? { count, maxVoters: set?.maxVoters ?? DEFAULT_MAX_VOTERS } : null;
 }
-
-/** What is wrong with a set that a program has passed; null if nothing is. */
-export function faultOfReplicaSet(set: ReplicaSet | null): string | null {
-  const missing = (['wanted', 'ordinalOf'] as const).find((name) => typeof set?.[name] !== 'function');
-  if (missing !== undefined) return `has no method ${missing}`;
-  const most = set?.maxVoters ?? DEFAULT_MAX_VOTERS;
-  return Number.isInteger(most) && most >= 1 && most <= 9 ? null : 'maxVoters must be an integer from 1 to 9';
-}

@@ -5,7 +5,7 @@
 import dns, { type LookupAddress } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
 import type { Dial } from './dial.js';
-import { hostOf, withHost } from './urls.js';
+import { hostOf } from './urls.js';
 
 /** One of the machines behind a URL. */
 export interface Destination {
@@ -38,17 +38,6 @@ export function dialTo({ url, address }: Destination, dial: Dial): Dial {
     else process.nextTick(done, null, address.address, address.family);
   };
   return { ...dial, lookup };
-}
-
-/** The URL with the address in place of the name. */
-export function addressUrl({ url, address }: Destination): string {
-  if (address === null) return url;
-  return withHost(url, address.family === 6 ? `[${address.address}]` : address.address);
-}
-
-/** Formats a destination for messages. */
-export function describeDestination({ url, address }: Destination): string {
-  return address === null ? url : `${url} at ${address.address}`;
 }
 
 function lookupOf({ lookup, connect }: Dial): LookupFunction | undefined {

@@ -27,12 +27,7 @@ export interface Fetched {
   readonly json: unknown;
 }
 
-/** Null if there is no usable answer: no connection, not JSON over HTTP, too large, too late. Never rejects. */
-export async function fetchJson(url: string, options: FetchOptions): Promise<unknown> {
-  return (await fetchAnswer(url, options).catch(() => null))?.json ?? null;
-}
-
-/** Rejects if there is no answer in time, or if it has status 200 and is not JSON. */
+/** Rejects if there is no answer in time, or if it has status 200 and is not JSON. The message says why. */
 export async function fetchAnswer(url: string, options: FetchOptions): Promise<Fetched> {
   const late = new AbortController();
   const startTimer = () => setTimeout(() => late.abort(), options.timeoutMs);
@@ -46,6 +41,8 @@ export async function fetchAnswer(url: string, options: FetchOptions): Promise<F
   };
   try {
     return await ask(new URL(url), { ...options, dial: { ...options.dial, lookup } }, late.signal);
+  } catch (cause) {
+    throw new Error(causeOf(cause as Error, options.timeoutMs), { cause });
   } finally {
     clearTimeout(timer);
   }
@@ -101,8 +98,7 @@ async function readBounded(response: IncomingMessage): Promise<string | null> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** Describes why `fetchAnswer` failed. */
-export function causeOf(error: Error, timeoutMs: number): string {
+function causeOf(error: Error, timeoutMs: number): string {
   if (error instanceof AggregateError) return causeOf(error.errors[0], timeoutMs);
   return error.name === 'AbortError' ? `no answer within ${timeoutMs} ms` : error.message;
 }

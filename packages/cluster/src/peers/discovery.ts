@@ -7,7 +7,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { asInitialDirectories } from '../identity/initial-directories.js';
 import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 import { type Dial, PLAIN_DIAL } from '../net/dial.js';
-import { causeOf, type Fetched, fetchAnswer } from '../net/fetch-json.js';
+import { type Fetched, fetchAnswer } from '../net/fetch-json.js';
 import { isId } from '../records/member-id.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { type ClusterMemory, machineInHeaders, memoryInHeaders, type Responder } from './cluster-memory.js';
@@ -55,7 +55,7 @@ export function survey(
         headers: fetched.headers,
         secretDiffers: question?.isMismatch(fetched.headers[SECRET_HEADER]?.toString()),
       }),
-      (error: Error) => ({ url, kind: 'silent', cause: causeOf(error, timeoutMs) }),
+      (error: Error) => ({ url, kind: 'silent', cause: error.message }),
     );
   return Promise.all([...new Set(urls)].map(ask));
 }

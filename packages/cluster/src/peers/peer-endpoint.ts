@@ -54,8 +54,8 @@ export class PeerEndpoint<Backend extends EndpointMember = EndpointMember> {
     this.#memory = null;
   }
 
-  /** Notes the caller, and sets the headers that every answer has. */
-  greet({ headers, socket }: IncomingMessage, response: ServerResponse): void {
+  /** Notes the caller, and sets the headers that every answer has. Returns the caller's peer URL, if it gave one. */
+  greet({ headers, socket }: IncomingMessage, response: ServerResponse): string | undefined {
     const url = peerUrlIn(headers[CALLER_HEADER]);
     const address = socket.remoteAddress?.replace(/^::ffff:/, '') ?? '';
     if (url !== undefined) this.caller = { url, address, atMs: performance.now() };
@@ -66,5 +66,6 @@ export class PeerEndpoint<Backend extends EndpointMember = EndpointMember> {
       ...(question !== undefined && { [SECRET_HEADER]: answerForSecret(this.#secrets, question) }),
     };
     for (const [name, value] of Object.entries(own)) response.setHeader(name, value);
+    return url;
   }
 }

@@ -1,6 +1,7 @@
 /** The context of a configuration change: the records of its members, and the conditions under which it is applied. */
+
+import { readVersioned, withVersion } from '@understudy/store/internal';
 import type { MemberRecord } from './member-record.js';
-import { readVersioned, withVersion } from './versioned-json.js';
 
 const CONTEXT_VERSION = 1;
 

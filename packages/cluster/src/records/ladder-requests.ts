@@ -1,5 +1,5 @@
 /** Requests that change the ladder table, as encoded in the log: a version byte and JSON. */
-import { readVersioned, withVersion } from './versioned-json.js';
+import { versionedCodec, withVersion } from '@understudy/store/internal';
 
 const COMMAND_VERSION = 1;
 
@@ -60,12 +60,6 @@ export function encodeLadderCommand(command: SetPolicy | SetDrain | SetLeave | S
   return withVersion(COMMAND_VERSION, command);
 }
 
-export function ladderCodec<C extends SetPolicy | SetDrain | SetLeave | SetSilences | RaiseVersion>(): {
-  encode(command: C): Uint8Array;
-  decode(bytes: Uint8Array): C;
-} {
-  return {
-    encode: encodeLadderCommand,
-    decode: (bytes) => readVersioned(bytes, COMMAND_VERSION, 'command of the ladder') as C,
-  };
+export function ladderCodec<C extends SetPolicy | SetDrain | SetLeave | SetSilences | RaiseVersion>() {
+  return versionedCodec<C>(COMMAND_VERSION, 'command of the ladder');
 }

@@ -2,7 +2,7 @@
  * The replicated record of a member, without its role, which is only in the Raft configuration. It is part of the
  * state, of the context of a configuration change, and of the command `publishMember`.
  */
-import { readVersioned, withVersion } from './versioned-json.js';
+import { readVersioned, withVersion } from '@understudy/store/internal';
 
 /** How a learner becomes a voter: `PromotionKind` of `membership`. */
 export type MemberPromotion = 'join' | 'manual' | 'auto' | 'failover';

@@ -1,6 +1,7 @@
 /** The replicated record of a standby, and the requests that change the registry of standbys. */
+
+import { versionedCodec } from '@understudy/store/internal';
 import type { ProtocolRange } from './member-record.js';
-import { readVersioned, withVersion } from './versioned-json.js';
 
 /** The part of the record that the standby reports. */
 export interface StandbyReportRecord {
@@ -64,12 +65,6 @@ export type StandbyCommand = RegisterStandbys | ForgetStandbys | ReserveStandby 
 
 const COMMAND_VERSION = 1;
 
-export function standbyCodec<C extends StandbyCommand>(): {
-  encode(command: C): Uint8Array;
-  decode(bytes: Uint8Array): C;
-} {
-  return {
-    encode: (command) => withVersion(COMMAND_VERSION, command),
-    decode: (bytes) => readVersioned(bytes, COMMAND_VERSION, 'command of the standby registry') as C,
-  };
+export function standbyCodec<C extends StandbyCommand>() {
+  return versionedCodec<C>(COMMAND_VERSION, 'command of the standby registry');
 }

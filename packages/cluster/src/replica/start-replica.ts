@@ -1,8 +1,8 @@
 /** Connects a replica's port, its machine and its calls. */
 
 import type { PolicySettings } from '@understudy/membership';
+import { definedSettings } from '@understudy/membership/internal';
 import { toClusterError } from '../channel/to-cluster-error.js';
-import { definedSettings } from '../ladder/current-policy.js';
 import { type Machine, runMachine } from '../machine/run-machine.js';
 import type { StandbyMode } from '../machine/standby-mode.js';
 import { ClusterError } from '../runtime/errors.js';

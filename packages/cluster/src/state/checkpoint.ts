@@ -2,10 +2,10 @@
 
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import type { StoreRecord } from '@understudy/store';
-import { readVersioned, withVersion } from '../records/versioned-json.js';
-import { AutomationTable, LADDER_TABLE_END } from '../tables/automation-table.js';
-import type { ClusterTables } from '../tables/conf-changes.js';
-import { MEMBER_TABLE_END, MemberTable } from '../tables/member-table.js';
+import { readVersioned, withVersion } from '@understudy/store/internal';
+import { AutomationTable } from '../tables/automation-table.js';
+import { type ClusterTables, tableOf } from '../tables/conf-changes.js';
+import { MemberTable } from '../tables/member-table.js';
 import { StandbyTable } from '../tables/standby-table.js';
 
 const FORMAT = 1;
@@ -46,10 +46,7 @@ export class CheckpointTables implements ClusterTables {
   }
 
   #load(row: StoreRecord): void {
-    const [prefix = 0] = row.key;
-    if (prefix < MEMBER_TABLE_END) this.members.load(row);
-    else if (prefix < LADDER_TABLE_END) this.ladder.load(row);
-    else this.standbys.load(row);
+    this[tableOf(row.key)].load(row);
   }
 }
 

@@ -3,15 +3,13 @@
  * members have been unreachable, past removals, and the version of the cluster. A host may add rows of its own.
  */
 import type { StoreRecord, StoreWrite } from '@understudy/store';
+import { readVersioned, withVersion } from '@understudy/store/internal';
 import type { LeaveMark, SetDrain, SetLeave, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
 import type { MemberRecord } from '../records/member-record.js';
-import { readVersioned, withVersion } from '../records/versioned-json.js';
 import type { MemberTable } from './member-table.js';
 
 /** The first byte of each row's key in the state database. */
 export const LADDER_PREFIX = 0x04;
-/** Exclusive. */
-export const LADDER_TABLE_END = 0x05;
 
 const ROW_VERSION = 1;
 const ROWS = {

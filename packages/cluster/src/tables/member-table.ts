@@ -9,8 +9,6 @@ import { decodeMemberRecord, encodeMemberRecord, type MemberRecord } from '../re
 /** The first byte of each member's key in the state database. */
 export const MEMBER_PREFIX = 0x02;
 const REMOVED_PREFIX = 0x03;
-/** Exclusive end of both prefixes. */
-export const MEMBER_TABLE_END = 0x04;
 
 /** The value of a removed member's row. A longer value is the record of a member that is leaving. */
 const REMOVED_MARK = new Uint8Array([1]);

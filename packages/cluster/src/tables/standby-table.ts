@@ -4,6 +4,7 @@
  * stored by its peer URLs. The numbers of standbys and of machines are limited.
  */
 import type { StoreRecord, StoreWrite } from '@understudy/store';
+import { readVersioned, withVersion } from '@understudy/store/internal';
 import type { MemberRecord } from '../records/member-record.js';
 import type {
   ForgetStandbys,
@@ -13,11 +14,10 @@ import type {
   StandbyRecord,
   StandbyReportRecord,
 } from '../records/standby-record.js';
-import { readVersioned, withVersion } from '../records/versioned-json.js';
 import type { MemberTable } from './member-table.js';
 
 /** The first byte of each standby's key in the state database. */
-export const STANDBY_PREFIX = 0x05;
+const STANDBY_PREFIX = 0x05;
 const MACHINES_PREFIX = 0x06;
 /** Exclusive. */
 export const STANDBY_TABLE_END = 0x07;

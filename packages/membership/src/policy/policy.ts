@@ -201,3 +201,16 @@ function refuseSpread(value: unknown): PolicyResult | undefined {
   if (value === 'zone' || value === 'none') return undefined;
   return { ok: false, field: 'spreadBy', text: `spreadBy must be zone or none, not ${String(value)}` };
 }
+
+/** Why these settings cannot be used; null if they can. */
+export function faultOfPolicy(given: PolicySettings, basis: PolicyBasis): string | null {
+  const result = resolvePolicy(given, basis);
+  if (!result.ok) return result.text;
+  const known = Object.keys(result.policy).filter((name) => name !== 'activeSizeBy');
+  const unknown = Object.keys(definedSettings(given)).find((name) => !known.includes(name));
+  return unknown === undefined ? null : `${JSON.stringify(unknown)} is not one of ${known.join(', ')}`;
+}
+
+export function definedSettings(given: PolicySettings): PolicySettings {
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined && value !== null));
+}

@@ -1,6 +1,6 @@
 /** The commands by which a cluster remembers its backups. */
 
-import { readVersioned, withVersion } from '@understudy/cluster/internal';
+import { versionedCodec } from '@understudy/store/internal';
 import type { BackupLocation, BackupsRow } from '../records/backups-row.js';
 import { command } from './command.js';
 
@@ -18,10 +18,7 @@ export interface NameBackupOwner {
 export const nameBackupOwner = command({
   kind: 90,
   since: BACKUPS_SINCE,
-  codec: {
-    encode: (request: NameBackupOwner): Uint8Array => withVersion(COMMAND_VERSION, request),
-    decode: (bytes) => readVersioned(bytes, COMMAND_VERSION, 'owner of backups') as NameBackupOwner,
-  },
+  codec: versionedCodec<NameBackupOwner>(COMMAND_VERSION, 'owner of backups'),
   permission: null,
   needsSpace: 'exempt',
   apply: ({ ownerId }, { ladder }) => {
@@ -40,10 +37,7 @@ export type RecordBackups =
 export const recordBackups = command({
   kind: 91,
   since: 5,
-  codec: {
-    encode: (request: RecordBackups): Uint8Array => withVersion(COMMAND_VERSION, request),
-    decode: (bytes) => readVersioned(bytes, COMMAND_VERSION, 'record of backups') as RecordBackups,
-  },
+  codec: versionedCodec<RecordBackups>(COMMAND_VERSION, 'record of backups'),
   permission: null,
   needsSpace: 'exempt',
   apply: (request, { ladder }) => {

@@ -1,7 +1,16 @@
 /** Commands that change keys, and that compact their history. */
-import { CompactionRequest, DeleteRangeRequest, KVService, PutRequest, TxnRequest } from '@understudy/protocol';
+import {
+  CompactionRequest,
+  DeleteRangeRequest,
+  KVService,
+  PutRequest,
+  type RequestOp,
+  TxnRequest,
+} from '@understudy/protocol';
 import { command } from './command.js';
-import { bytesOfPut, bytesOfTxn } from './space-needed.js';
+
+/** What a key adds to the state, beyond its own bytes and those of its value. */
+const KEY_OVERHEAD_BYTES = 256;
 
 const { methods } = KVService;
 
@@ -60,3 +69,21 @@ export const compact = command({
 
 /** Proposed by the leader, by `--auto-compaction-mode`. */
 export const compactByPolicy = command({ ...compact, kind: 45, since: 1, permission: null });
+
+function bytesOfPut({ key, value }: PutRequest): number {
+  return KEY_OVERHEAD_BYTES + key.length + value.length;
+}
+
+/** Bytes of the larger branch. */
+function bytesOfTxn({ success, failure }: TxnRequest): number {
+  return Math.max(bytesOfOps(success), bytesOfOps(failure));
+}
+
+function bytesOfOps(ops: readonly RequestOp[]): number {
+  let bytes = 0;
+  for (const { requestPut, requestTxn } of ops) {
+    if (requestPut !== undefined) bytes += bytesOfPut(requestPut);
+    else if (requestTxn !== undefined) bytes += bytesOfTxn(requestTxn);
+  }
+  return bytes;
+}

@@ -3,15 +3,18 @@
  * entry whatever its result, so the way back ends when it is committed.
  */
 
-import { ladderCodec, type RaiseVersion } from '@understudy/cluster/internal';
+import type { RaiseVersion } from '@understudy/cluster/internal';
+import { versionedCodec } from '@understudy/store/internal';
 import { NEWEST_CLUSTER_VERSION } from '../records/cluster-version.js';
 import { tableCommand } from './command.js';
 import { UnknownCommandError } from './unknown-command-error.js';
 
+const COMMAND_VERSION = 1;
+
 export const raiseVersion = tableCommand('ladder')({
   kind: 50,
   since: 3,
-  codec: ladderCodec<RaiseVersion>(),
+  codec: versionedCodec<RaiseVersion>(COMMAND_VERSION, 'command of the ladder'),
   apply: ({ version }, { ladder }) => {
     if (version > NEWEST_CLUSTER_VERSION) {
       throw new UnknownCommandError(

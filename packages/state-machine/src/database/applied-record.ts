@@ -4,10 +4,10 @@
  * open.
  */
 
-import { readVersioned, withVersion } from '@understudy/cluster/internal';
 import type { RecordsSum } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { crc32c } from '@understudy/store';
+import { readVersioned, withVersion } from '@understudy/store/internal';
 import type { TableSum } from '../tables/table-sum.js';
 
 export const APPLIED_KEY = new Uint8Array([0x01]);

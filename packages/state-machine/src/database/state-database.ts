@@ -3,16 +3,7 @@
  * record. Opening a damaged database throws an error that describes the damage; nothing is repaired.
  */
 import { promisify } from 'node:util';
-import {
-  LADDER_PREFIX,
-  LADDER_TABLE_END,
-  MEMBER_PREFIX,
-  MEMBER_TABLE_END,
-  MemberTable,
-  STANDBY_PREFIX,
-  STANDBY_TABLE_END,
-  StandbyTable,
-} from '@understudy/cluster/internal';
+import { MemberTable, StandbyTable, TABLE_KEYS, tableOf } from '@understudy/cluster/internal';
 import { Mvcc, type MvccDeps, type MvccOptions, type SavedIndex } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { type Disk, type Store, type StoreRecord, systemDisk } from '@understudy/store';
@@ -92,10 +83,10 @@ export async function loadStateDatabase(
 ): Promise<StateDatabase> {
   const applied = readApplied(store, directory);
   const tablesSum = await checkTables(store, applied, directory);
-  const members = await loadTable(store, new MemberTable(), MEMBER_PREFIX, MEMBER_TABLE_END);
-  const ladder = await loadTable(store, new LadderTable(), LADDER_PREFIX, LADDER_TABLE_END);
+  const tables = { members: new MemberTable(), ladder: new LadderTable(), standbys: new StandbyTable() };
+  await eachRow(store, (row) => tables[tableOf(row.key)].load(row));
+  const { members, ladder, standbys } = tables;
   store.mayUseFiles = () => ladder.version >= VALUE_FILES_SINCE;
-  const standbys = await loadTable(store, new StandbyTable(), STANDBY_PREFIX, STANDBY_TABLE_END);
   const deps = { store, prefix: MVCC_PREFIX, expectedSum: applied?.recordsSum ?? null, ...sources, ...events };
   const mvcc = await openMvcc(deps, directory, options);
   const { index, term, confState } = applied ?? { index: 0, term: 0, confState: EMPTY_CONF_STATE };
@@ -124,7 +115,7 @@ export async function openOrderedStore(disk: Disk, directory: string): Promise<S
 /** Called before any row is decoded, so that a damaged row is not taken for one of another version. */
 async function checkTables(store: Store, applied: AppliedRecord | null, directory: string): Promise<RunningTableSum> {
   const found = new RunningTableSum();
-  await eachRow(store, MEMBER_PREFIX, STANDBY_TABLE_END, (row) => found.add(row));
+  await eachRow(store, (row) => found.add(row));
   const expected = applied?.tablesSum ?? EMPTY_TABLE_SUM;
   const { rows, sum } = found.value();
   if (rows === expected.rows && sum === expected.sum) return found;
@@ -140,19 +131,8 @@ function readApplied(store: Store, directory: string): AppliedRecord | null {
   return record;
 }
 
-/** Loads the rows whose first byte is at least `first` and below `end`. */
-async function loadTable<T extends { load(row: StoreRecord): void }>(
-  store: Store,
-  table: T,
-  first: number,
-  end: number,
-): Promise<T> {
-  await eachRow(store, first, end, (row) => table.load(row));
-  return table;
-}
-
-async function eachRow(store: Store, first: number, end: number, take: (row: StoreRecord) => void): Promise<void> {
-  const cursor = store.cursor({ gte: new Uint8Array([first]), lt: new Uint8Array([end]) });
+async function eachRow(store: Store, take: (row: StoreRecord) => void): Promise<void> {
+  const cursor = store.cursor(TABLE_KEYS);
   try {
     for (;;) {
       const rows = await nextRecords(cursor, ROWS_A_READ);

@@ -6,9 +6,9 @@
  */
 import { randomBytes } from 'node:crypto';
 import { basename, join } from 'node:path';
-import { readText, writeDurably } from '@understudy/cluster/internal';
 import type { StagedSnapshot } from '@understudy/raft-node';
 import { crc32c, type Disk, systemDisk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import { indexFolderOf } from './index-folder.js';
 
 const CURRENT_FILE = 'CURRENT';

@@ -1,7 +1,7 @@
 /** How far the scrubber has come, in a small file in the database's directory. Without it, a new pass begins. */
 import { join } from 'node:path';
-import { readText, writeDurably } from '@understudy/cluster/internal';
 import { crc32c } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import type { StateDirectory } from '../database/state-directory.js';
 
 const FILE = 'SCRUB';

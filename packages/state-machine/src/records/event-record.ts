@@ -1,5 +1,5 @@
 /** Something that an operator may want to look up later: a decision, an election, an alarm, a command. */
-import { readVersioned, withVersion } from '@understudy/cluster/internal';
+import { versionedCodec } from '@understudy/store/internal';
 
 export const EVENT_VERSION = 1;
 
@@ -22,7 +22,4 @@ export interface RecordEvents {
   readonly events: readonly EventRecord[];
 }
 
-export const eventsCodec = {
-  encode: (request: RecordEvents): Uint8Array => withVersion(EVENT_VERSION, request),
-  decode: (bytes: Uint8Array) => readVersioned(bytes, EVENT_VERSION, 'command with events') as RecordEvents,
-};
+export const eventsCodec = versionedCodec<RecordEvents>(EVENT_VERSION, 'command with events');

@@ -1,7 +1,7 @@
 /** The memory that a member has for the state, as it is in the log and in the ladder table. */
 
-import { readVersioned, withVersion } from '@understudy/cluster/internal';
 import type { Memory } from '@understudy/mvcc';
+import { versionedCodec } from '@understudy/store/internal';
 
 const COMMAND_VERSION = 1;
 
@@ -9,7 +9,4 @@ export interface MemoryLimit extends Memory {
   readonly memberId: number;
 }
 
-export const memoryLimitCodec = {
-  encode: (limit: MemoryLimit): Uint8Array => withVersion(COMMAND_VERSION, limit),
-  decode: (bytes: Uint8Array) => readVersioned(bytes, COMMAND_VERSION, 'limit of memory') as MemoryLimit,
-};
+export const memoryLimitCodec = versionedCodec<MemoryLimit>(COMMAND_VERSION, 'limit of memory');

@@ -1,5 +1,5 @@
 /** The grant of a token to an authenticated user, as encoded in the log: with the hash of the token, never the token. */
-import { readVersioned, withVersion } from '@understudy/cluster/internal';
+import { readVersioned, withVersion } from '@understudy/store/internal';
 
 export interface TokenGrant {
   readonly user: string;

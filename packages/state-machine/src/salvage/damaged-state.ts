@@ -1,6 +1,6 @@
 /** Reads the records of a state database that cannot be opened. It changes no file. */
 
-import { MEMBER_PREFIX, STANDBY_TABLE_END } from '@understudy/cluster/internal';
+import { TABLE_KEYS } from '@understudy/cluster/internal';
 import { verifyRecord } from '@understudy/mvcc';
 import {
   compareBytes,
@@ -107,10 +107,9 @@ export class DamagedState implements RecordSource {
 
 /** Rows of the tables pass, since they have no checksum of their own. */
 export function verifies(key: Uint8Array, value: Uint8Array): boolean {
-  const prefix = key[0] ?? 0;
-  if (prefix === MVCC_PREFIX) return verifyRecord(key, value) === null;
+  if (key[0] === MVCC_PREFIX) return verifyRecord(key, value) === null;
   if (compareBytes(key, APPLIED_KEY) === 0) return decodeAppliedRecord(value) !== null;
-  return prefix >= MEMBER_PREFIX && prefix < STANDBY_TABLE_END;
+  return compareBytes(key, TABLE_KEYS.gte) >= 0 && compareBytes(key, TABLE_KEYS.lt) < 0;
 }
 
 async function readStore(store: Store, gte: Uint8Array): Promise<SalvagedKey[]> {

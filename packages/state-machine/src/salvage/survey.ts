@@ -1,6 +1,6 @@
 /** The first pass of a salvage: what a damaged state still has, and what is known of the rest. */
 
-import { LADDER_TABLE_END, MEMBER_TABLE_END, MemberTable, StandbyTable } from '@understudy/cluster/internal';
+import { MemberTable, StandbyTable, tableOf } from '@understudy/cluster/internal';
 import { KvSalvage } from '@understudy/mvcc';
 import { compareBytes, type Disk, type StoreRecord } from '@understudy/store';
 import { APPLIED_KEY, type AppliedRecord, decodeAppliedRecord } from '../database/applied-record.js';
@@ -56,10 +56,9 @@ async function readAll(read: IndexFolder['read']): Promise<Uint8Array[]> {
 
 /** Rows have no checksum of their own, so decoding is the only test. */
 function loads(row: StoreRecord, members: MemberTable): boolean {
-  const prefix = row.key[0] as number;
-  const other = prefix < LADDER_TABLE_END ? new LadderTable() : new StandbyTable();
+  const tables = { members, ladder: new LadderTable(), standbys: new StandbyTable() };
   try {
-    (prefix < MEMBER_TABLE_END ? members : other).load(row);
+    tables[tableOf(row.key)].load(row);
     return true;
   } catch {
     return false;

@@ -3,8 +3,8 @@
  * oldest when the ring is full. So a flush writes only what is new, and nothing is ever deleted.
  */
 
-import { withVersion } from '@understudy/cluster/internal';
 import type { StoreWrite } from '@understudy/store';
+import { withVersion } from '@understudy/store/internal';
 import { EVENT_VERSION, type EventRecord } from '../records/event-record.js';
 
 /** The second byte of the keys; the place in the ring follows. */

@@ -1,8 +1,8 @@
 /** The rows of the ladder table for a migration from etcd: whether one is awaited, its progress, its proof and etcd's users. */
 
-import { readVersioned, withVersion } from '@understudy/cluster/internal';
 import { MigratedUsers, MigrationProof } from '@understudy/protocol';
 import type { StoreRecord, StoreWrite } from '@understudy/store';
+import { readVersioned, withVersion } from '@understudy/store/internal';
 import type { MigrationRecord } from '../records/migration-record.js';
 
 const ROW_VERSION = 1;

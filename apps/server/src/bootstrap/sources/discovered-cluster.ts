@@ -3,8 +3,7 @@
  * start depends on either: a member that has data starts although both are gone.
  */
 
-import type { Dial } from '@understudy/cluster/internal';
-import { isUnused } from '@understudy/data-dir';
+import { type Dial, isUnused } from '@understudy/cluster/internal';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../../config/config.js';
 import { discoverMembers } from './discovery.js';

@@ -8,14 +8,13 @@
 import { isIP } from 'node:net';
 import {
   type Answer,
-  addressUrl,
   type Destination,
   type Dial,
-  describeDestination,
   destinationsOf,
   dialTo,
   hostOf,
   survey,
+  withHost,
 } from '@understudy/cluster/internal';
 import type { Config } from '../../config/config.js';
 import { isLoopback, isOfThisMachine } from '../../net/address-kinds.js';
@@ -114,4 +113,15 @@ export async function markIfIndirect(
   // Machines on loopback have all local addresses in common.
   const isLocal = !isLoopback(own) && isOfThisMachine(url) && new URL(url).port === new URL(own).port;
   return { isIndirect: !isLocal };
+}
+
+/** The URL with the address in place of the name. */
+export function addressUrl({ url, address }: Destination): string {
+  if (address === null) return url;
+  return withHost(url, address.family === 6 ? `[${address.address}]` : address.address);
+}
+
+/** Formats a destination for messages. */
+function describeDestination({ url, address }: Destination): string {
+  return address === null ? url : `${url} at ${address.address}`;
 }

@@ -4,7 +4,7 @@
  * `--new-member=voter` it votes at once, as in etcd.
  */
 import { once } from 'node:events';
-import { Leadership, type MemberCommands, RefusedChange } from '@understudy/cluster/internal';
+import { type Automation, Leadership, RefusedChange } from '@understudy/cluster/internal';
 import { canonicalUrl } from '@understudy/data-dir';
 import type { RefusalReason } from '@understudy/membership';
 import {
@@ -32,7 +32,7 @@ export function addClusterService(
   table: ServiceTableBuilder,
   member: Member,
   leader: LeaderCalls,
-  commands: MemberCommands,
+  commands: Automation['commands'],
 ): void {
   const service = new ClusterAnswers(member, commands);
   const { methods } = ClusterService;
@@ -66,11 +66,11 @@ export function addClusterService(
 
 class ClusterAnswers {
   readonly #member: Member;
-  readonly #commands: MemberCommands;
+  readonly #commands: Automation['commands'];
   /** A refusal does not pass through the log. */
   readonly #leadership: Leadership;
 
-  constructor(member: Member, commands: MemberCommands) {
+  constructor(member: Member, commands: Automation['commands']) {
     this.#member = member;
     this.#commands = commands;
     this.#leadership = new Leadership(member);

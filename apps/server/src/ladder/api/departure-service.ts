@@ -1,6 +1,6 @@
 /** understudy.v1.Departure: a member hands over its vote and goes. */
 
-import type { Departures } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal';
 import { Leadership } from '@understudy/cluster/internal';
 import { DepartureService, type LeaveRequest, type LeaveResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
@@ -17,7 +17,7 @@ export function addDepartureService(
   table: ServiceTableBuilder,
   member: Member,
   leader: LeaderCalls,
-  departures: Departures,
+  departures: Automation['departures'],
 ): void {
   const method = DepartureService.methods.leave;
   const answer: LeaveCall = async (request, call) => {

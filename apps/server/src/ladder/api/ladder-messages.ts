@@ -15,10 +15,12 @@ import {
   Decision as DecisionMessage,
   LadderMember,
   type MachineVerdict,
+  type MethodDescriptor,
   type PlanHold,
   PlannedAction,
   StandbyEntry,
 } from '@understudy/protocol';
+import type { Call } from '@understudy/rpc-server';
 import { formatId, type MemberRecord } from '@understudy/state-machine';
 
 export function memberMessage(view: ClusterView, member: MemberView, record: MemberRecord, hold: string): LadderMember {
@@ -147,3 +149,9 @@ export function ageOf(atMs: number | null): number | undefined {
 export function waitOf({ nextCheckAtMs }: Plan, nowMs: number): number {
   return nextCheckAtMs === null ? 0 : Math.max(1, Math.ceil(nextCheckAtMs - nowMs));
 }
+
+export type AddLadderMethod = <I extends object, O extends object>(
+  method: MethodDescriptor<I, O, 'unary'>,
+  handler: (request: I, call: Call) => Promise<O>,
+  idempotent?: boolean,
+) => void;

@@ -1,12 +1,12 @@
 /** The policy methods of understudy.v1.Ladder: read it, change it (all fields or none), pause and resume. */
 
-import { type CurrentPolicy, settingsAsText } from '@understudy/cluster/internal';
+import { formatPolicySettings, type PolicySettings } from '@understudy/membership';
 import { LadderService, type PolicySetRequest, type PolicySetting, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
 import { sharedFlags } from '../../config/shared-flags.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
-import type { AddLadderMethod } from './ladder-service.js';
+import type { AddLadderMethod } from './ladder-messages.js';
 
 export function addPolicyMethods(add: AddLadderMethod, member: Member, { policy, changes }: Ladder): void {
   const { methods } = LadderService;
@@ -33,7 +33,7 @@ export function addPolicyMethods(add: AddLadderMethod, member: Member, { policy,
   add(methods.resume, (_request, call) => pause(false, call), true);
 }
 
-export function policySettings(policy: CurrentPolicy): PolicySetting[] {
+export function policySettings(policy: Ladder['policy']): PolicySetting[] {
   const set = new Map(settingsAsText(policy.settings));
   const defaults = new Map(settingsAsText(policy.defaults));
   return settingsAsText(policy.policy).map(([name, value]) => ({
@@ -43,4 +43,12 @@ export function policySettings(policy: CurrentPolicy): PolicySetting[] {
     isSet: set.has(name),
     ...(name === 'activeSize' && policy.policy.activeSizeBy === 'automation' && { byAutomation: true }),
   }));
+}
+
+/** Name and value of every setting, as written. */
+function settingsAsText(settings: PolicySettings): [name: string, value: string][] {
+  return formatPolicySettings(settings).map((word) => {
+    const cut = word.indexOf('=');
+    return [word.slice(0, cut), word.slice(cut + 1)];
+  });
 }

@@ -3,7 +3,7 @@
  * etcd's codes and our own texts, which name the reason.
  */
 
-import { Leadership, RefusedChange, type Registrar } from '@understudy/cluster/internal';
+import { Leadership, type NewMember, RefusedChange, type Registrar } from '@understudy/cluster/internal';
 import {
   type ClusterView,
   failureTolerance,
@@ -20,7 +20,6 @@ import {
   type DrainRequest,
   type LadderMember,
   LadderService,
-  type MethodDescriptor,
   type PlanRequest,
   type PlanResponse,
   type ReplaceMemberRequest,
@@ -29,13 +28,12 @@ import {
   StatusCode,
 } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
-import type { MemberPromotion, MemberTriggers } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
-import { followSuccessors } from '../successors.js';
 import { canonicalPeerUrls, provisionalName, STATUS_BY_REASON } from './cluster-service.js';
 import {
+  type AddLadderMethod,
   actionMessage,
   ageOf,
   decisionMessage,
@@ -59,12 +57,8 @@ export function addLadderService(
   const { methods } = LadderService;
   const leadership = new Leadership(member);
   /** The leader answers, whichever member receives the call. */
-  const add = <I extends object, O extends object>(
-    method: MethodDescriptor<I, O, 'unary'>,
-    handler: (request: I, call: Call) => Promise<O>,
-    idempotent = false,
-  ): void => {
-    const confirmed = leadership.before((request: I, call: Call) => inOurWords(() => handler(request, call)));
+  const add: AddLadderMethod = (method, handler, idempotent = false) => {
+    const confirmed: typeof handler = leadership.before((request, call) => inOurWords(() => handler(request, call)));
     table.add(method, leader.add(method, confirmed, { idempotent }));
   };
   add(methods.clusterStatus, async () => service.status(), true);
@@ -77,12 +71,6 @@ export function addLadderService(
   addStandbyMethods(table, add, member, registrar, () => ladder.executor.view());
   addPolicyMethods(add, member, ladder);
 }
-
-export type AddLadderMethod = <I extends object, O extends object>(
-  method: MethodDescriptor<I, O, 'unary'>,
-  handler: (request: I, call: Call) => Promise<O>,
-  idempotent?: boolean,
-) => void;
 
 class LadderAnswers {
   readonly #member: Member;
@@ -221,10 +209,7 @@ const ROLES: ReadonlyMap<number, 'join' | 'learner' | 'reader' | 'voter'> = new 
 ]);
 
 /** `manual`, `auto`, or triggers that apply to this learner regardless of the policy. */
-export function promotionOf(text: string): {
-  readonly promotion?: MemberPromotion;
-  readonly triggers?: MemberTriggers;
-} {
+export function promotionOf(text: string): Pick<NewMember, 'promotion' | 'triggers'> {
   if (text === '' || text === 'manual') return {};
   if (text === 'auto') return { promotion: 'auto' };
   const triggers = parseTriggers(text);
@@ -244,4 +229,19 @@ export async function inOurWords<T>(command: () => Promise<T>): Promise<T> {
     const { code, retryable } = STATUS_BY_REASON[error.reason];
     throw new RpcError(code, `understudy: ${error.message}`, { retryable, outcome: 'not-applied', cause: error });
   }
+}
+
+/**
+ * A live map from each learner that lost its vote in a swap to the member that got it. Every member follows this in
+ * memory, so that a new leader knows of earlier failovers.
+ */
+function followSuccessors({ node }: Pick<Member, 'node'>): ReadonlyMap<number, number> {
+  const successors = new Map<number, number>();
+  node.on('conf-change', ({ confState: { voters, votersOutgoing, learners, learnersNext } }) => {
+    for (const id of successors.keys()) if (!learners.includes(id)) successors.delete(id);
+    const [demoted] = learnersNext;
+    const promoted = voters.find((id) => !votersOutgoing.includes(id));
+    if (demoted !== undefined && promoted !== undefined) successors.set(demoted, promoted);
+  });
+  return successors;
 }

@@ -7,8 +7,7 @@ import { LadderService, RpcError, StandbyService, StatusCode, type StatusRespons
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import type { Member } from '../../member/member.js';
-import { standbyMessage } from './ladder-messages.js';
-import type { AddLadderMethod } from './ladder-service.js';
+import { type AddLadderMethod, standbyMessage } from './ladder-messages.js';
 
 /** The most machines that a text names. */
 const MAX_NAMED = 5;

@@ -1,6 +1,6 @@
 /** How the leader asks a machine for its profile, and has it dial others. */
 
-import { protocolOf } from '@understudy/cluster/internal';
+import { fetchFrom, protocolOf } from '@understudy/cluster/internal';
 import type { MemberView, StandbyView } from '@understudy/membership';
 import { fromJson, InspectionPeerService, InspectResponse } from '@understudy/protocol';
 import { formatId } from '@understudy/state-machine';
@@ -9,7 +9,6 @@ import type { Member } from '../../member/member.js';
 import type { PeerPort } from '../../peers/peer-port.js';
 import { INSPECT_PATH } from '../../peers/peer-routes.js';
 import type { Answer } from './answers.js';
-import { fetchFrom } from './dial-probe.js';
 import { timingOf } from './timing.js';
 
 export type Machine = MemberView | StandbyView;

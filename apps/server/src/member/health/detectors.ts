@@ -2,7 +2,7 @@
  * Detects the rows of `CONDITIONS` that a member sees in its own state. The dispatcher runs some of these for every call,
  * so those allocate nothing while all is well.
  */
-import { diskFault } from '@understudy/cluster/internal';
+import { ownFault } from '@understudy/cluster/internal';
 import { AlarmType, type AuthState } from '@understudy/mvcc';
 import type { ConditionCode } from '@understudy/protocol/internal';
 import type { MemberRecord } from '@understudy/state-machine';
@@ -18,9 +18,9 @@ export const DETECTORS = {
   'state-corrupt': (member) => (isImpaired(member) ? corruptionText(member) : null),
   'no-leader': ({ node }) => (node.leader === 0 ? 'RAFT NO LEADER' : null),
   learner: (member) => (refusesClients(member) ? 'LEARNER' : null),
-  'disk-stalled': ({ node }) => (diskFault(node) === 'disk-stalled' ? 'DISK STALLED' : null),
-  'disk-failed': ({ node }) => (diskFault(node) === 'disk-failed' ? 'DISK FAILED' : null),
-  'disk-full': (member) => (diskFault(member.node) === 'disk-full' || member.diskFull() ? 'DISK NOSPACE' : null),
+  'disk-stalled': ({ node }) => (ownFault(node) === 'disk-stalled' ? 'DISK STALLED' : null),
+  'disk-failed': ({ node }) => (ownFault(node) === 'disk-failed' ? 'DISK FAILED' : null),
+  'disk-full': (member) => (ownFault(member.node) === 'disk-full' || member.diskFull() ? 'DISK NOSPACE' : null),
   NOSPACE: ({ state }) => (state.mvcc.alarms.active(AlarmType.noSpace) ? 'ALARM NOSPACE' : null),
   CORRUPT: ({ state }) => (state.mvcc.alarms.active(AlarmType.corrupt) ? 'ALARM CORRUPT' : null),
   migrating: (member) => (isClosed(member) ? CLOSED_FOR_MIGRATION.text : null),

@@ -1,10 +1,11 @@
 /** `--force-new-cluster`, before the member opens. It works only once, so that it never removes later members. */
+
+import { isUnused } from '@understudy/cluster/internal';
 import {
   Ballast,
   ConfigError,
   dataDirectoryOf,
   explainDiskFull,
-  isUnused,
   readKnownMembers,
   recoverSurvivor,
 } from '@understudy/data-dir';

@@ -3,7 +3,7 @@
  * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
  */
 
-import { memberName } from '@understudy/cluster/internal';
+import { namedMember } from '@understudy/cluster/internal';
 import {
   BackupService,
   ClusterState,
@@ -64,7 +64,10 @@ export class LeaderState {
       isLeader ? this.#call(BackupService.methods.status) : undefined,
     ]);
     const { problems, ...status } = withTypedFields(answer, member.state);
-    const members = status.members.map((each) => ({ ...each, name: memberName(member.state, each) }));
+    const members = status.members.map((each) => ({
+      ...each,
+      name: each.name || namedMember(member.state, each.id).name,
+    }));
     const listed = standbys.sort(byUrgency).slice(0, MAX_STANDBYS);
     const isListed = ({ registration }: PlanHold): boolean =>
       registration === '' || listed.some((standby) => standby.registration === registration);

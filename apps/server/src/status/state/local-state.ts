@@ -1,6 +1,6 @@
 /** The state of the cluster if no leader answers: the tables of this member, and who answers it. */
 
-import { memberName } from '@understudy/cluster/internal';
+import { namedMember } from '@understudy/cluster/internal';
 import { problemOf, quorumSize } from '@understudy/membership';
 import { ClusterState, ClusterStatusResponse, LadderMember, StandbyEntry } from '@understudy/protocol';
 import { isLearner, type MemberRecord, type StandbyRecord } from '@understudy/state-machine';
@@ -61,7 +61,7 @@ function memberOf({ member: { state }, reports }: LocalStateDeps, record: Member
   const { answers, silentMs, lastIndex } = reports.contactWith(id);
   return LadderMember.create({
     ...{ id, zone, promotion, origin, registration, replaces, answers, silentMs },
-    name: memberName(state, record),
+    name: namedMember(state, record.id).name,
     role: isLearner(state.confState, id) ? (record.reader ? 'reader' : 'learner') : 'voter',
     peerUrls: [...record.peerUrls],
     clientUrls: [...record.clientUrls],

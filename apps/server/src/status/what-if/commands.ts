@@ -3,15 +3,7 @@
  * applies the change that is proposed there.
  */
 
-import {
-  addition,
-  demotion,
-  type NewMember,
-  promotionToVoter,
-  recordOf,
-  removal,
-  urlUpdate,
-} from '@understudy/cluster/internal';
+import { type NewMember, operatorChange } from '@understudy/cluster/internal';
 import {
   type CheckOptions,
   type CheckResult,
@@ -75,27 +67,27 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   add,
   remove: sizing('remove', (model, { id, ...member }, _command, options) =>
     checked(checkRemoveMember(model, id, options), `${labelOf(member)} is removed${handOver(model, id).text}`, () =>
-      withChange(handOver(model, id).model, removal(recordOf(model.tables, id))),
+      withChange(handOver(model, id).model, operatorChange({ type: 'remove', id }, model.tables)),
     ),
   ),
   promote: onMember((model, member, _command, options) => {
     if (member.role === 'voter') return { ok: true, text: `${labelOf(member)} is a voter already`, model };
     return checked(checkPromote(model, member.id, model.policy, options), `${labelOf(member)} becomes a voter`, () =>
-      withChange(model, promotionToVoter(recordOf(model.tables, member.id), model.tables.ladder.policyVersion)),
+      withChange(model, operatorChange({ type: 'promote', id: member.id }, model.tables)),
     );
   }),
   demote: sizing('remove', (model, { id, ...member }, _command, options) => {
     if (member.role !== 'voter') return { ok: true, text: `${labelOf(member)} does not vote anyway`, model };
     const text = `${labelOf(member)} becomes a learner${handOver(model, id).text}`;
     return checked(checkRemoveMember(model, id, options), text, () =>
-      withChange(handOver(model, id).model, demotion(recordOf(model.tables, id))),
+      withChange(handOver(model, id).model, operatorChange({ type: 'demote', id }, model.tables)),
     );
   }),
   replace: onMember(replace),
   update: onMember((model, member, command) => {
     const peerUrls = canonicalPeerUrls(command.peerUrls);
     return checked(checkUpdate(model, member.id, peerUrls), `${labelOf(member)} is reached at ${peerUrls}`, () =>
-      withChange(model, urlUpdate(recordOf(model.tables, member.id), peerUrls)),
+      withChange(model, operatorChange({ type: 'update', id: member.id, peerUrls }, model.tables)),
     );
   }),
   drain: sizing('drain', (model, member) => drain(model, member, ALLOWED)),
@@ -189,7 +181,7 @@ function newcomer(model: Model, command: WhatIfCommand, name: string): Pick<Mode
 
 function withNewMember(model: Model, { name, ...given }: NewMember & { readonly name: string }): Model {
   const id = model.lastId + 1;
-  const change = addition({ ...given, id, addedAtMs: 0 }, model.tables.ladder.policyVersion);
+  const change = operatorChange({ ...given, type: 'add', id, addedAtMs: 0 }, model.tables);
   return withMembers(withChange({ ...model, lastId: id }, change), [id], { name });
 }
 

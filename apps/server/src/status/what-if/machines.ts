@@ -1,7 +1,7 @@
 /** The machines of a model that a request names. Throws an RpcError that says what there is. */
 
-import { listed } from '@understudy/cluster/internal';
 import { RpcError, StatusCode } from '@understudy/protocol';
+import { listed } from '../../ladder/standby-outages.js';
 import type { Model, ModelMember, ModelStandby } from './model.js';
 
 export type Machine = ModelMember | ModelStandby;
@@ -47,9 +47,7 @@ export function machinesIn({ members, standbys }: Model, zone: string): Machine[
 
 /** Sorted, and not too many. */
 export function some(names: readonly string[]): string {
-  const sorted = [...names].sort();
-  const more = sorted.length - MAX_NAMED;
-  return listed(more > 0 ? [...sorted.slice(0, MAX_NAMED), `${more} more`] : sorted);
+  return listed(names, MAX_NAMED);
 }
 
 export function quoted(word: string): string {

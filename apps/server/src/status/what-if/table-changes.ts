@@ -3,19 +3,11 @@
  * Only the machines are modelled: a new member starts at once, and a removed one may register as a standby.
  */
 
-import { roleOf } from '@understudy/cluster/internal';
+import { applyChange, refuseChange, roleOf } from '@understudy/cluster/internal';
 import { MEMBER_DEFAULTS, type Policy, type Reservation, trackMember } from '@understudy/membership';
 import { StatusCode } from '@understudy/protocol';
 import { type ConfChange, isJoint, LEAVE_JOINT, nextConfState } from '@understudy/raft-core';
-import {
-  applyChange,
-  copyTables,
-  formatId,
-  type MemberRecord,
-  refuseChange,
-  type StandbyRecord,
-  type Tables,
-} from '@understudy/state-machine';
+import { copyTables, formatId, type MemberRecord, type StandbyRecord, type Tables } from '@understudy/state-machine';
 import { refusal } from './machines.js';
 import type { Model, ModelMember, ModelStandby } from './model.js';
 

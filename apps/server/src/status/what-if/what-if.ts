@@ -1,6 +1,6 @@
 /** Answers a what-if on the leader: its present view becomes a model, on which the request is played. Changes nothing. */
 
-import { memberName } from '@understudy/cluster/internal';
+import { namedMember } from '@understudy/cluster/internal';
 import { formatDuration, verdictOf } from '@understudy/membership';
 import { type WhatIfRequest, WhatIfResponse } from '@understudy/protocol';
 import { holdMessage } from '../../ladder/api/ladder-messages.js';
@@ -74,7 +74,7 @@ function unverifiedVoters(before: Model, after: Model): string[] {
 
 function presentModel({ member: { state, config }, ladder }: WhatIfDeps): Model {
   const view = ladder.executor.view();
-  const members = view.members.map((member) => ({ ...member, name: memberName(state, member) }));
+  const members = view.members.map((member) => ({ ...member, ...namedMember(state, member.id) }));
   const bytesPerSecond = Math.min(COPY_BYTES_PER_SECOND, config.learnerBytesPerSecond || COPY_BYTES_PER_SECOND);
   return modelOf(
     { ...view, members },

@@ -1,6 +1,7 @@
 /** Released signatures of functions that the server itself calls with other arguments. */
 
 import {
+  applyChange as applyToTables,
   CurrentPolicy,
   knownPeers as peersOf,
   type ReplicaSet,
@@ -9,7 +10,7 @@ import {
 } from '@understudy/cluster/internal';
 import { type ConfChange, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { PeerAddress } from '@understudy/raft-node';
-import { applyChange as applyToTables, type KnownMembership, type Tables } from '@understudy/state-machine';
+import type { KnownMembership, Tables } from '@understudy/state-machine';
 import { type Ladder, ladderOf } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
 import type { LadderMetrics } from '../../telemetry/ladder-metrics.js';

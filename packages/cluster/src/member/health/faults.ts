@@ -34,11 +34,6 @@ export function ownFault({ fault = 0 }: { readonly fault?: number }): OwnFault |
   return fault < FAULTS.length ? (FAULTS[fault] ?? null) : 'disk-failed';
 }
 
-export function diskFault(node: { readonly fault: number }): DiskFault | null {
-  const fault = ownFault(node);
-  return fault === 'vote-lost' ? null : fault;
-}
-
 /**
  * What the member reports, or else what the leader sees of it: an earlier release reports nothing, and neither does a
  * member that gets heartbeats but too few entries. A learner may get none for long, since its rate is limited.

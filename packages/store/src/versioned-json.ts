@@ -15,3 +15,14 @@ export function readVersioned(bytes: Uint8Array, version: number, what: string):
   if (bytes[0] !== version) throw new Error(`${what} has version ${bytes[0]}; this release supports ${version}`);
   return JSON.parse(decoder.decode(bytes.subarray(1)));
 }
+
+/** `what` names the record in the error for another version. */
+export function versionedCodec<T>(
+  version: number,
+  what: string,
+): { encode(value: T): Uint8Array; decode(bytes: Uint8Array): T } {
+  return {
+    encode: (value) => withVersion(version, value),
+    decode: (bytes) => readVersioned(bytes, version, what) as T,
+  };
+}

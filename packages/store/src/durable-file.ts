@@ -1,6 +1,6 @@
 /** Small text files: after a crash, one has either its old or its new content. */
 import { join } from 'node:path';
-import { systemDisk } from '@understudy/store';
+import { systemDisk } from './system-disk.js';
 
 /** Makes or replaces a file. The new content is durable when this resolves. */
 export function writeDurably(directory: string, name: string, text: string, disk = systemDisk): Promise<void> {
