@@ -41,7 +41,8 @@ export async function optionsWith(given: Partial<IdentityOptions>): Promise<Iden
     await rm(dataDir, { recursive: true });
   });
   const addresses = { peerUrls: [HERE], namedUrls: [], restartUrls: null, hasDynamicAddresses: false };
-  return { ...addresses, dataDir, advice: DEFAULT_ADVICE, mayJoin: false, electionTimeoutMs: 1000, ...given };
+  const timing = { electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
+  return { ...addresses, dataDir, advice: DEFAULT_ADVICE, mayJoin: false, ...timing, ...given };
 }
 
 /** A peer port that drops each request until `runs` is called. */
