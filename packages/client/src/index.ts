@@ -133,12 +133,10 @@ export type { GrantOptions, Leases, TimeToLiveOptions } from './leases/leases.js
 export { EtcdGateway, type EtcdGatewayDeps, type EtcdGatewayOptions } from './mirror/etcd-gateway.js';
 export {
   Mirror,
-  type MirrorCheck,
-  type MirrorDestination,
   type MirrorOptions,
   type MirrorProgress,
 } from './mirror/mirror.js';
-export type { Difference } from './mirror/mirror-compare.js';
+export type { Difference, MirrorCheck, MirrorDestination } from './mirror/mirror-compare.js';
 export { Client } from './node/client.js';
 export type { LiveView, LiveViewEvents, ViewOptions } from './watch/live-view.js';
 export type { WatchEvent, Watcher, WatchOptions, WatchUpdate } from './watch/watcher.js';

@@ -3,7 +3,6 @@
 import type { MessageType } from '@understudy/protocol';
 import { quoted } from './byte-text.js';
 import { type JsonValue, messageValue, stringify } from './json-value.js';
-import type { WriteLine } from './printer.js';
 import { textTable } from './text-table.js';
 import { visible } from './visible-text.js';
 
@@ -20,20 +19,22 @@ export interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-export function printReportLines({ lines }: Report, line: WriteLine): void {
+type WriteText = (line: string) => void;
+
+export function printReportLines({ lines }: Report, line: WriteText): void {
   for (const text of lines) line(visible(text));
 }
 
-export function printReportTables({ tables }: Report, line: WriteLine, columns: number): void {
+export function printReportTables({ tables }: Report, line: WriteText, columns: number): void {
   for (const { titles, rows } of tables) for (const text of textTable(titles, rows, columns)) line(text);
 }
 
-export function printReportJson({ type, answer }: Report, line: WriteLine): void {
+export function printReportJson({ type, answer }: Report, line: WriteText): void {
   line(stringify(messageValue(type, answer)));
 }
 
 /** One field a line, under its path: `"members.0.name" : "n1"`. Fields that are empty are left out. */
-export function printReportFields({ type, answer }: Report, line: WriteLine): void {
+export function printReportFields({ type, answer }: Report, line: WriteText): void {
   const print = (path: string, value: JsonValue): void => {
     if (typeof value === 'object' && value !== null) {
       for (const [name, inner] of Object.entries(value)) print(path === '' ? name : `${path}.${name}`, inner);

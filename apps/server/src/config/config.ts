@@ -4,19 +4,18 @@ import { ConfigError } from '@understudy/data-dir';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';
 import { definedSettings, faultOfPolicy } from '@understudy/membership/internal';
 import { parseAuthToken } from './auth-token.js';
+import { autoCompaction } from './auto-compaction.js';
 import { backupConfig, restoreSource } from './backup-config.js';
 import { bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
 import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
-import { DEFAULTS, flagSettings, type Warn, withDefaults } from './defaults.js';
+import { DEFAULTS, type FilledOptions, flagSettings, type Warn, withDefaults } from './defaults.js';
 import { type DiscoveredHosts, NO_HOSTS } from './discovered-hosts.js';
 import { discoveryFlags } from './discovery-flags.js';
 import { CombinationError } from './flag-errors.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { FlagSettings } from './flag-settings.js';
-import { autoCompaction } from './history-flags.js';
 import { initialCluster } from './initial-cluster.js';
-import { logFlags } from './log-flags.js';
 import { podOptions } from './pod-options.js';
 import type { PublicConfig } from './public-config.js';
 import { checkRootFlags, initialRootPassword } from './root-password.js';
@@ -26,6 +25,9 @@ import { srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
 import { tracingFlags } from './tracing.js';
 import { urlFlags, urlsOf } from './url-flags.js';
+
+/** systemd takes standard error to its journal. */
+const STANDARD_ERROR: ReadonlySet<string> = new Set(['default', 'stderr', 'systemd/journal']);
 
 /** The configuration inside the server. Every default is already applied. */
 export interface Config extends Required<PublicConfig>, FlagSettings {
@@ -180,4 +182,20 @@ function checkedPolicy(given: PolicySettings, basis: PolicyBasis): PolicySetting
   const fault = faultOfPolicy(given, basis);
   if (fault !== null) throw ConfigError.forFlag('policy', fault);
   return definedSettings(given);
+}
+
+function logFlags(options: FilledOptions, terminal: boolean): Pick<Config, 'logFormat' | 'logOutputs'> {
+  const { logFormat: format = terminal ? 'console' : 'json', logOutputs: outputs } = options;
+  if (outputs.length > 1 && outputs.includes('default')) {
+    throw ConfigError.forFlag('log-outputs', '"default" cannot be combined with other outputs');
+  }
+  return {
+    logFormat: format === 'json' ? 'json' : 'pretty',
+    logOutputs: [...new Set(outputs.map(outputOf))],
+  };
+}
+
+function outputOf(text: string): string {
+  if (STANDARD_ERROR.has(text)) return 'stderr';
+  return text === 'stdout' ? text : resolve(text);
 }

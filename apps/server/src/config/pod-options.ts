@@ -8,10 +8,10 @@ import { hostname } from 'node:os';
 import { withHost } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
 import { systemNames } from '../net/dns/names.js';
+import type { AutoCompaction } from './auto-compaction.js';
 import { withDefaults } from './defaults.js';
 import { CombinationError, conflictError } from './flag-errors.js';
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
-import type { AutoCompaction } from './public-config.js';
 import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
 

@@ -3,6 +3,7 @@ import type { InitialMember } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
 import type { TlsFiles } from '@understudy/rpc-server';
 import type { JwtConfig } from './auth-token.js';
+import type { AutoCompaction } from './auto-compaction.js';
 import type { BackupConfig, RestoreSource } from './backup-config.js';
 import type { BootstrapConfig } from './bootstrap-flags.js';
 import type { DiscoveryConfig } from './discovery-flags.js';
@@ -11,11 +12,6 @@ import type { SrvConfig } from './srv-discovery.js';
 import type { TracingConfig } from './tracing.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
-
-export type AutoCompaction =
-  | { readonly mode: 'off' }
-  | { readonly mode: 'periodic'; readonly retentionMs: number }
-  | { readonly mode: 'revision'; readonly retentionRevisions: number };
 
 export type MachineRole = 'any' | 'standby-only';
 

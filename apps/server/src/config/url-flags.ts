@@ -3,20 +3,19 @@
 import { isWildcard, withHost } from '@understudy/cluster/internal';
 import { ConfigError, type ExtraUrls, parseUrls } from '@understudy/data-dir';
 import { isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
-import type { Config } from './config.js';
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
 import type { ServerOptions } from './server-options.js';
 
-type Urls = Pick<
-  Config,
-  | 'listenClientUrls'
-  | 'listenClientHttpUrls'
-  | 'clientHttpUrlsImplied'
-  | 'listenMetricsUrls'
-  | 'listenPeerUrls'
-  | 'advertiseClientUrls'
-  | 'advertisePeerUrls'
->;
+/** `PublicConfig` documents the fields. */
+interface Urls {
+  readonly listenClientUrls: readonly string[];
+  readonly listenClientHttpUrls: readonly string[];
+  readonly clientHttpUrlsImplied: boolean;
+  readonly listenMetricsUrls: readonly string[];
+  readonly listenPeerUrls: readonly string[];
+  readonly advertiseClientUrls: readonly string[];
+  readonly advertisePeerUrls: readonly string[];
+}
 
 /** The URL forms that only local clients can use. */
 const LOCAL: ExtraUrls = { anyPort: true, sockets: true };

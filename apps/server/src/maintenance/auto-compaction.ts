@@ -4,7 +4,7 @@
  * five minutes. Every member keeps such a timeline, so that neither a restart nor a new leader begins the wait anew.
  */
 import { commands } from '@understudy/state-machine';
-import type { AutoCompaction as Policy } from '../config/public-config.js';
+import type { AutoCompaction as Policy } from '../config/auto-compaction.js';
 import type { Member } from '../member/member.js';
 import type { Logger } from '../telemetry/logger.js';
 import { RevisionTimeline, type TimelinePlace } from './revision-timeline.js';

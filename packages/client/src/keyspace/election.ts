@@ -5,7 +5,7 @@ import { known, type Names, text } from '../contracts/arguments.js';
 import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 import type { ClientError } from '../contracts/client-error.js';
 import type { KeyValue } from '../kv/key-value.js';
-import type { Keyspace } from './keyspace.js';
+import type { Keys } from './keys.js';
 import { Ownership } from './ownership.js';
 import { type OwnershipOptions, QueueEntry } from './queue-entry.js';
 
@@ -31,10 +31,10 @@ export class Leadership extends Ownership {
 
 /** Elections by name; see `Client.election`. */
 export class Elections {
-  private readonly keyspace: Keyspace;
+  private readonly keyspace: Keys;
 
   /** Not for applications: a `Client` creates the instances. */
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: Keys) {
     this.keyspace = keyspace;
   }
 

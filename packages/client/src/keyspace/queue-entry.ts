@@ -11,7 +11,7 @@ import type { Ops, TxnResultOf } from '../kv/txn-types.js';
 import { type LockLease, LockLeases } from '../leases/lock-leases.js';
 import { binaryText, compareBytes, encodeText, joinBytes } from '../runtime/bytes.js';
 import { KeyTurn } from './key-turn.js';
-import type { Keyspace } from './keyspace.js';
+import type { Keys } from './keys.js';
 import { LEAVE_MS, QueueExit, TWICE_IS_ONCE } from './queue-exit.js';
 import { type Ahead, QueueView } from './queue-view.js';
 import { Slots } from './slots.js';
@@ -55,7 +55,7 @@ export class QueueEntry {
   /** A request of this entry may have created the key, or found it. */
   mayHaveKey = false;
   request = { raftTerm: 0, repeated: false };
-  private readonly keyspace: Keyspace;
+  private readonly keyspace: Keys;
   private readonly prefix: string;
   // undefined if the lease is the caller's
   private readonly ownLease: LockLease | undefined;
@@ -64,7 +64,7 @@ export class QueueEntry {
   private readonly turn: KeyTurn | undefined;
   private readonly exit: QueueExit;
 
-  private constructor(keyspace: Keyspace, name: string, lease: bigint | LockLease) {
+  private constructor(keyspace: Keys, name: string, lease: bigint | LockLease) {
     this.keyspace = keyspace;
     this.prefix = `${name}/`;
     this.lease = typeof lease === 'bigint' ? lease : lease.id;
@@ -94,12 +94,7 @@ export class QueueEntry {
    * @throws ClientError CANCELLED by the signal; NOT_FOUND if the lease ended meanwhile, because no member could be
    * reached
    */
-  static async take(
-    keyspace: Keyspace,
-    name: string,
-    options: OwnershipOptions,
-    campaign?: Campaign,
-  ): Promise<QueueEntry> {
+  static async take(keyspace: Keys, name: string, options: OwnershipOptions, campaign?: Campaign): Promise<QueueEntry> {
     let freeSlot = (): void => {};
     try {
       checkRequest(name, options);
@@ -116,11 +111,7 @@ export class QueueEntry {
   }
 
   /** Like `take` if the queue is empty; otherwise undefined. */
-  static async takeIfFree(
-    keyspace: Keyspace,
-    name: string,
-    options: OwnershipOptions,
-  ): Promise<QueueEntry | undefined> {
+  static async takeIfFree(keyspace: Keys, name: string, options: OwnershipOptions): Promise<QueueEntry | undefined> {
     try {
       checkRequest(name, options);
       return await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(signal));
@@ -130,7 +121,7 @@ export class QueueEntry {
   }
 
   private static async withLease<T>(
-    keyspace: Keyspace,
+    keyspace: Keys,
     name: string,
     options: OwnershipOptions,
     acquire: Acquire<T>,
@@ -356,7 +347,7 @@ function asCancelled(error: ClientError, signal: AbortSignal | undefined): Clien
 }
 
 async function untilDeleted(
-  keyspace: Keyspace,
+  keyspace: Keys,
   key: string | Uint8Array,
   revision: number,
   signal: AbortSignal,

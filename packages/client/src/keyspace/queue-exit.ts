@@ -7,7 +7,7 @@ import { compare, op, type TxnSpec } from '../kv/txn.js';
 import { type LockLease, LockLeases, RELEASE_MS } from '../leases/lock-leases.js';
 import { sleepInBackground } from '../runtime/timers.js';
 import type { KeyTurn } from './key-turn.js';
-import type { Keyspace } from './keyspace.js';
+import type { Keys } from './keys.js';
 import type { Tenure } from './tenure.js';
 
 /** An aborted wait ends after this time at the latest, also if the cluster cannot be reached to leave the queue. */
@@ -18,7 +18,7 @@ const DELETE_AGAIN_MS = 500;
 export const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
 
 interface QueueExitDeps {
-  readonly keyspace: Keyspace;
+  readonly keyspace: Keys;
   readonly place: {
     readonly key: string;
     /** 0 if it is not known. */

@@ -1,7 +1,7 @@
 // What the entries of one client know together about a queue. To find the entry ahead of another, a server must walk the
 // whole queue. But entries join only at the end, so what was learned once stays true, and a few single keys are enough.
 import { op } from '../kv/txn.js';
-import type { Keyspace } from './keyspace.js';
+import type { Keys } from './keys.js';
 
 export interface Place {
   readonly key: string | Uint8Array;
@@ -19,10 +19,10 @@ export interface Ahead {
 
 const NEAREST = { sortBy: 'create', order: 'descend', limit: 17, keysOnly: true } as const;
 
-const views = new WeakMap<Keyspace, Map<string, QueueView>>();
+const views = new WeakMap<Keys, Map<string, QueueView>>();
 
 export class QueueView {
-  private readonly keyspace: Keyspace;
+  private readonly keyspace: Keys;
   private readonly prefix: string;
   private users = 0;
   // the entry of this client that joined last
@@ -30,13 +30,13 @@ export class QueueView {
   // no entry that was created before this revision is left
   private head = 0;
 
-  private constructor(keyspace: Keyspace, prefix: string) {
+  private constructor(keyspace: Keys, prefix: string) {
     this.keyspace = keyspace;
     this.prefix = prefix;
   }
 
   /** Call `close` once for each call of this, at the latest when the cluster changes. */
-  static open(keyspace: Keyspace, prefix: string): QueueView {
+  static open(keyspace: Keys, prefix: string): QueueView {
     const byPrefix = views.get(keyspace) ?? new Map<string, QueueView>();
     const view = byPrefix.get(prefix) ?? new QueueView(keyspace, prefix);
     views.set(keyspace, byPrefix.set(prefix, view));

@@ -8,7 +8,7 @@ import { compare, op, type TxnSpec } from '../kv/txn.js';
 import { compareBytes } from '../runtime/bytes.js';
 import { randomId } from '../runtime/random-id.js';
 import type { WatchEvent } from '../watch/watcher.js';
-import type { Keyspace } from './keyspace.js';
+import type { Keys } from './keys.js';
 
 export interface Swap {
   readonly key: Uint8Array;
@@ -26,7 +26,7 @@ const HISTORY_MS = 10_000;
  * @returns the revision of the write; undefined if it was not applied and never will be
  * @throws ClientError
  */
-export async function swap(keyspace: Keyspace, request: Swap, signal: AbortSignal): Promise<number | undefined> {
+export async function swap(keyspace: Keys, request: Swap, signal: AbortSignal): Promise<number | undefined> {
   const id = randomId();
   try {
     const { succeeded, header } = await keyspace.txn(txnOf(request, id), { retry: 'safe', signal });
@@ -52,7 +52,7 @@ function txnOf({ key, markerKey, old, readAt, value }: Swap, id: string): TxnSpe
 }
 
 async function findOutcome(
-  keyspace: Keyspace,
+  keyspace: Keys,
   request: Swap,
   id: string,
   signal: AbortSignal,
@@ -74,7 +74,7 @@ async function findOutcome(
 
 /** Undefined if it does not arrive in time. */
 async function firstChange(
-  keyspace: Keyspace,
+  keyspace: Keys,
   key: Uint8Array,
   afterRevision: number,
   signal: AbortSignal,

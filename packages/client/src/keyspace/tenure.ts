@@ -6,7 +6,7 @@ import { withCode } from '../contracts/cluster-change.js';
 import { expiredError, type LeaseKeeper } from '../leases/lease-keeper.js';
 import type { Leases } from '../leases/leases.js';
 import { isFresh, type LockLease, LockLeases } from '../leases/lock-leases.js';
-import type { Keyspace } from './keyspace.js';
+import type { Keys } from './keys.js';
 
 export class Tenure {
   /** Set after a slow grant: the remaining time of the lease is known only from a renewal. */
@@ -21,7 +21,7 @@ export class Tenure {
   // undefined once the place is lost or given up
   private cleanups: Set<() => void> | undefined = new Set();
 
-  constructor({ lease: leases, clusterSignal }: Keyspace, id: bigint, own: LockLease | undefined) {
+  constructor({ lease: leases, clusterSignal }: Keys, id: bigint, own: LockLease | undefined) {
     this.leases = leases;
     const { closed } = LockLeases.of(leases);
     this.onSignal(closed, () => this.lose(closed.reason));

@@ -7,7 +7,7 @@ import { checkNumber } from '../contracts/client-options.js';
 import { type Bytes, toBytes } from '../kv/key-range.js';
 import { KeyValue } from '../kv/key-value.js';
 import { binaryText, compareBytes } from '../runtime/bytes.js';
-import type { Keyspace } from './keyspace.js';
+import type { Keys } from './keys.js';
 import { type Slot, Slots } from './slots.js';
 import { type Swap, swap } from './swap.js';
 
@@ -39,7 +39,7 @@ const MAX_BACKOFF_MS = 50;
 const turns = new Slots(1);
 
 export async function update(
-  keyspace: Keyspace,
+  keyspace: Keys,
   givenKey: Bytes,
   change: Updater,
   options: UpdateOptions,
@@ -69,7 +69,7 @@ export async function update(
 }
 
 async function round(
-  keyspace: Keyspace,
+  keyspace: Keys,
   { key, markerKey, change, slot }: Update,
   signal: AbortSignal | undefined,
 ): Promise<KeyValue | undefined | 'conflict'> {

@@ -3,8 +3,22 @@ import type { Keyspace } from '../keyspace/keyspace.js';
 import type { KeyValue } from '../kv/key-value.js';
 import { readPages } from '../kv/pages.js';
 import { compareBytes } from '../runtime/bytes.js';
-import type { MirrorCheck, MirrorDestination } from './mirror.js';
+import type { EtcdGateway } from './etcd-gateway.js';
 import type { MirrorKeys } from './mirror-keys.js';
+
+/** What a mirror needs of the destination: both `Client` and `EtcdGateway` have it. */
+export type MirrorDestination = Pick<EtcdGateway, 'range' | 'txn'>;
+
+export interface MirrorCheck {
+  /** The revisions that were compared, of the source and of the destination. */
+  readonly revision: number;
+  readonly destinationRevision: number;
+  readonly keys: number;
+  /** Number of keys that differ; 0 for a correct mirror. */
+  readonly differences: number;
+  /** The first ten differences at most. */
+  readonly examples: readonly Difference[];
+}
 
 export interface MirrorSides {
   readonly source: Keyspace;

@@ -11,12 +11,8 @@ import type { Bytes } from '../kv/key-range.js';
 import { op } from '../kv/txn.js';
 import { compareBytes } from '../runtime/bytes.js';
 import type { WatchEvent } from '../watch/watcher.js';
-import type { EtcdGateway } from './etcd-gateway.js';
-import { alignKeys, type Difference, findDifferences } from './mirror-compare.js';
+import { alignKeys, findDifferences, type MirrorCheck, type MirrorDestination } from './mirror-compare.js';
 import { MirrorKeys } from './mirror-keys.js';
-
-/** What a mirror needs of the destination: both `Client` and `EtcdGateway` have it. */
-export type MirrorDestination = Pick<EtcdGateway, 'range' | 'txn'>;
 
 export interface MirrorProgress {
   /** `copy`: the keys of one revision; `follow`: what changes after it. */
@@ -47,17 +43,6 @@ export interface MirrorOptions {
   readonly onProgress?: ((progress: MirrorProgress) => void) | undefined;
   /** Stops the mirror after the present transaction. */
   readonly signal?: AbortSignal | undefined;
-}
-
-export interface MirrorCheck {
-  /** The revisions that were compared, of the source and of the destination. */
-  readonly revision: number;
-  readonly destinationRevision: number;
-  readonly keys: number;
-  /** Number of keys that differ; 0 for a correct mirror. */
-  readonly differences: number;
-  /** The first ten differences at most. */
-  readonly examples: readonly Difference[];
 }
 
 const NAMES: Names<MirrorOptions> = {

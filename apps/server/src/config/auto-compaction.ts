@@ -3,7 +3,11 @@ import { ConfigError } from '@understudy/data-dir';
 import type { FilledOptions } from './defaults.js';
 import { parseDurationMs } from './duration.js';
 import { parseInteger } from './flags/flag.js';
-import type { AutoCompaction } from './public-config.js';
+
+export type AutoCompaction =
+  | { readonly mode: 'off' }
+  | { readonly mode: 'periodic'; readonly retentionMs: number }
+  | { readonly mode: 'revision'; readonly retentionRevisions: number };
 
 export function autoCompaction(options: FilledOptions): AutoCompaction {
   const { autoCompactionMode: mode, autoCompactionRetention: text } = options;
