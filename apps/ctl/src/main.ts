@@ -1,8 +1,9 @@
 // The entry of the binary: the process's own streams and signals, and its exit code.
+import { createInterface } from 'node:readline';
+import { Writable } from 'node:stream';
 import { calledCommand } from './called-command.js';
 import { drainedOf } from './io.js';
 import { run } from './program.js';
-import { askSecret } from './terminal-secret.js';
 
 // How long a command may take to end after an interrupt; then the process exits.
 const GRACE_MS = 1000;
@@ -54,3 +55,22 @@ process.exitCode = await run(args, {
 });
 // A terminal or a pipe that stays open would keep the process running.
 if (readsStdin) process.stdin.destroy();
+
+/** Reads a line from the terminal without showing it. Rejects when the terminal closes, or on Ctrl-C. */
+function askSecret(prompt: string): Promise<string> {
+  process.stdout.write(prompt);
+  // readline echoes the typed characters here, so they are not shown.
+  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const lines = createInterface({ input: process.stdin, output, terminal: true });
+  return new Promise((resolve, reject) => {
+    lines.on('SIGINT', () => lines.close());
+    lines.once('close', () => {
+      process.stdout.write('\n');
+      reject(new Error('interrupted'));
+    });
+    lines.once('line', (line) => {
+      resolve(line);
+      lines.close();
+    });
+  });
+}

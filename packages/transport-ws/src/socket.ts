@@ -6,7 +6,6 @@ import type { ClientRequest } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
-import { DialDeadline } from './dial-deadline.js';
 import type { Environment } from './environment.js';
 import { maxMessageBytes } from './frame-batch.js';
 import type { ResolvedOptions } from './options.js';
@@ -88,4 +87,32 @@ export function bytesRead(socket: Duplex): number {
 
 export function bytesWritten(socket: Duplex): number {
   return 'bytesWritten' in socket && typeof socket.bytesWritten === 'number' ? socket.bytesWritten : 0;
+}
+
+/** The timeout of a dial. It restarts after the DNS lookup, which has its own timeout. */
+class DialDeadline {
+  /** To be given to the connection as its option `lookup`. */
+  readonly lookup: LookupFunction;
+  #timer: NodeJS.Timeout | undefined;
+  #cancelled = false;
+
+  constructor(timeoutMs: number, lookup: LookupFunction, onTimeout: (error: Error) => void) {
+    const start = (): void => {
+      if (this.#cancelled) return;
+      this.#timer = setTimeout(() => onTimeout(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
+    };
+    this.lookup = (host, options, done) => {
+      clearTimeout(this.#timer);
+      lookup(host, options, (...answer) => {
+        start();
+        done(...answer);
+      });
+    };
+    start();
+  }
+
+  readonly cancel = (): void => {
+    this.#cancelled = true;
+    clearTimeout(this.#timer);
+  };
 }

@@ -1,16 +1,17 @@
 // The frame around every view: the cluster's id and health, navigation, user and theme.
 import './shell.css';
-import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
+import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
+import { healthOf } from '../cluster/health.js';
 import { discardInterruptedEdits, InterruptedEdits } from '../keys/interrupted-edit.js';
 import { href, route } from '../session/route.js';
-import { logOut, phase, user } from '../session/session.js';
+import { logOut, phase, picture, user } from '../session/session.js';
 import { Button } from '../ui/button.js';
+import { hexId } from '../ui/format.js';
 import { Icon } from '../ui/icon.js';
-import { Page } from '../ui/layout.js';
+import { Badge, Page } from '../ui/layout.js';
 import { Empty, Failure } from '../ui/states.js';
 import { Toasts } from '../ui/toasts.js';
 import { Brand } from './brand.js';
-import { ClusterBadge } from './cluster-badge.js';
 import { Gate } from './gate.js';
 import { ThemeButton } from './theme.js';
 import { VIEWS, type ViewEntry } from './views.js';
@@ -88,5 +89,24 @@ function NotFound() {
         <a href={href('')}>Go to the cluster</a>
       </Empty>
     </Page>
+  );
+}
+
+/** Shows which cluster this is and how it is doing, in the frame and in the tab's title. */
+function ClusterBadge({ viewTitle }: { readonly viewTitle: string }) {
+  const { level, tone } = healthOf(picture());
+  const clusterId = picture().state.status?.header?.clusterId;
+  const name = clusterId ? `Cluster ${hexId(clusterId)}` : 'Unknown cluster';
+  // A plain effect waits for the next paint, and a tab in the background does not paint.
+  useLayoutEffect(() => {
+    document.title = `${level} · ${viewTitle} · ${name}`;
+    return () => {
+      document.title = 'Understudy';
+    };
+  }, [level, viewTitle, name]);
+  return (
+    <p class="cluster-badge">
+      <Badge tone={tone}>{level}</Badge> <span class="muted">{name}</span>
+    </p>
   );
 }

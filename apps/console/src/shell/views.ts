@@ -1,6 +1,8 @@
 // The views, in the order of the navigation. The first one is shown if the address names none.
 import type { FunctionComponent } from 'preact';
-import { CLUSTER_VIEWS } from '../cluster/cluster-views.js';
+import { ClusterView } from '../cluster/cluster-view.js';
+import { EventsView } from '../cluster/events.js';
+import { PolicyView } from '../cluster/policy-view.js';
 import { KeysView } from '../keys/keys-view.js';
 import { LeasesView } from '../leases/leases-view.js';
 import { LocksView } from '../leases/locks-view.js';
@@ -16,7 +18,9 @@ export interface ViewEntry {
 }
 
 export const VIEWS: readonly ViewEntry[] = [
-  ...CLUSTER_VIEWS,
+  { id: 'cluster', title: 'Cluster', icon: 'ladder', View: ClusterView },
+  { id: 'events', title: 'Events', icon: 'list', View: EventsView },
+  { id: 'policy', title: 'Policy', icon: 'sliders', View: PolicyView },
   { id: 'keys', title: 'Keys', icon: 'key', View: KeysView },
   { id: 'leases', title: 'Leases', icon: 'clock', View: LeasesView },
   { id: 'locks', title: 'Locks', icon: 'lock', View: LocksView },

@@ -1,5 +1,12 @@
-// Commands for the automatic membership: cluster status, plan, drain, pause, resume, policy and standby list.
-import { DrainResponse, LadderService, PauseResponse, PolicyGetResponse, ResumeResponse } from '@understudy/protocol';
+// Commands for the automatic membership: cluster status, plan, drain, pause, resume, policy and standby.
+import {
+  DrainResponse,
+  LadderService,
+  PauseResponse,
+  PolicyGetResponse,
+  ResumeResponse,
+  StandbyApproveResponse,
+} from '@understudy/protocol';
 import type { Command } from 'commander';
 import { completeWith } from '../completed-arguments.js';
 import { badArgs } from '../exit-code.js';
@@ -12,7 +19,6 @@ import { type CommandScope, type RunContext, withClient } from '../run-context.j
 import { settingArgument } from '../setting-argument.js';
 import { commandGroup } from './command-group.js';
 import { addPlanCommand } from './plan.js';
-import { addStandbyApprove } from './standby-approve.js';
 
 const { methods } = LadderService;
 
@@ -142,4 +148,27 @@ function addStandbyList(program: Command, context: RunContext): void {
     await reporting(context, command, async ({ client }) => standbyReport(await client.call(methods.standbyList, {})));
   });
   addStandbyApprove(group, context);
+}
+
+/** `standby approve`: root lets the leader activate a standby that has proved nothing. */
+function addStandbyApprove(group: Command, context: RunContext): void {
+  const command = group.command('approve').description('let a standby become a member while authentication is enabled');
+  command
+    .argument('[words...]')
+    .usage('[options] <name|registration|peer URL>')
+    .addHelpText(
+      'after',
+      '\nA member gets all keys. Any machine may report any name: check the URLs in "standby list".',
+    );
+  command.action(async ([standby, ...more]: string[]) => {
+    if (standby === undefined || more.length > 0) {
+      throw badArgs('standby approve command needs 1 argument: the name, registration or peer URL of a standby');
+    }
+    await withClient(context, command, async ({ client, printer }) => {
+      const answer = await client.ladder.standbyApprove(standby);
+      const who = `Standby ${answer.standby?.registration} at ${JSON.stringify(answer.standby?.peerUrls.join(','))}`;
+      const lines = [`${who} ${answer.changed ? 'is approved' : 'was trusted already'}`];
+      printer.report({ type: StandbyApproveResponse, answer, lines, tables: [] });
+    });
+  });
 }

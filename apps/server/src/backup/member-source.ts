@@ -1,11 +1,12 @@
 /** A member as the source of backups. */
-import type { BackupSource } from '@understudy/backup';
+import type { BackupLedger, BackupSource } from '@understudy/backup';
 import { writeSnapshot } from '@understudy/mvcc';
-import { commands, formatId } from '@understudy/state-machine';
+import { commands, formatId, randomId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { isClosed } from '../member/migration-status.js';
 import type { Lag } from './lag.js';
-import { memberLedger } from './member-ledger.js';
+
+type Change = Parameters<typeof commands.recordBackups.apply>[0];
 
 /** Empty if the state can be backed up. */
 export function whyNoBackups(member: Member): string {
@@ -65,5 +66,29 @@ export function memberSource(member: Member, lag: Lag, timeoutMs: () => number):
       const header = { clusterId, memberId: formatId(member.id), index, term, revision, sum };
       return { index, revision, chunks: writeSnapshot(header, batches()), close };
     },
+  };
+}
+
+/** The record of the backups in a member's replicated state. */
+function memberLedger(member: Member, timeoutMs: () => number): BackupLedger {
+  const { state } = member;
+  const writerId = formatId(randomId());
+  const hasWriter = (id: string): boolean => state.ladder.backups.writers?.includes(id) === true;
+  const commit = async (change: Change): Promise<void> => {
+    const call = { timeoutMs: timeoutMs() };
+    const result = await member.propose(commands.recordBackups, change, call).catch((cause: Error) => {
+      throw new Error(`the cluster could not record its backups: ${cause.message}`, { cause });
+    });
+    if (!result.ok) throw new Error(`the cluster did not record the backup: ${result.reason}`);
+  };
+  return {
+    get location() {
+      return state.ladder.backups.location ?? null;
+    },
+    writerId,
+    hasWriter,
+    register: async () => (hasWriter(writerId) ? undefined : commit({ kind: 'register', writerId })),
+    move: (location) => commit({ kind: 'move', location }),
+    advance: (location) => commit({ kind: 'advance', location }),
   };
 }

@@ -3,7 +3,7 @@
  * --config-file names. The command line has precedence, then the environment.
  */
 import { ConfigError } from '@understudy/data-dir';
-import { Command, CommanderError, Option } from 'commander';
+import { Command, CommanderError, type HelpConfiguration, Option } from 'commander';
 import { asFlags, usageMessage } from './command-words.js';
 import { addFromFile } from './config-file.js';
 import { addFromEnvironment, type Environment } from './environment.js';
@@ -11,7 +11,28 @@ import { commanderOptionOf, type FlagValue } from './flags/flag.js';
 import { FLAG_GROUPS } from './flags/flag-groups.js';
 import { FLAGS, ownNameOf } from './flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag, refusalOf, throwIfRefused } from './flags/other-etcd-flags.js';
-import { HELP_LAYOUT, INTRODUCTION } from './help.js';
+
+const INDENT = ' '.repeat(6);
+
+const INTRODUCTION = `Examples:
+  understudy                          # a cluster of one, at localhost:2379
+  understudy --config-file=n1.yaml    # flags from a file
+  understudy --name=n2 --join=http://localhost:2379 \\
+    --listen-client-urls=http://localhost:22379 \\
+    --listen-peer-urls=http://localhost:22380    # a standby for the first
+
+A replicated key-value store that speaks the etcd v3 API. To manage a running cluster, use understudyctl.`;
+
+/** `--help` shows each flag above its description, wrapped to the terminal. */
+const HELP_LAYOUT: HelpConfiguration = {
+  // Commander would append the preset of each boolean flag, which reads like a second default.
+  optionDescription: ({ description }) => description,
+  // The longest flag leaves no space for a second column.
+  formatItem: (term, _termWidth, description, helper) => {
+    const wrapped = helper.boxWrap(description, (helper.helpWidth ?? 80) - INDENT.length);
+    return `  ${term}\n${wrapped.replace(/^/gm, INDENT)}`;
+  },
+};
 
 /** The values by flag name, with `experimental-` in front or without it; undefined if a flag was not set. */
 export interface ParsedFlags {

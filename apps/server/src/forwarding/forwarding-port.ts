@@ -25,7 +25,6 @@ import { dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';
-import { keepLastResult } from './last-result.js';
 import { portOptions } from './port-options.js';
 import { TargetVerifier } from './target-verifier.js';
 import { LIVENESS_TIMEOUT_MS, UnreachableMembers } from './unreachable-members.js';
@@ -226,4 +225,17 @@ export class ForwardingPort extends ClientPort {
     };
     super.open(backend, probes);
   }
+}
+
+/** Wraps a pure function, so that it runs again only when an argument differs from that of the previous call. */
+function keepLastResult<Args extends readonly unknown[], Result>(
+  compute: (...args: Args) => Result,
+): (...args: Args) => Result {
+  let last: { readonly args: Args; readonly result: Result } | undefined;
+  return (...args) => {
+    if (last?.args.length !== args.length || last.args.some((arg, at) => arg !== args[at])) {
+      last = { args, result: compute(...args) };
+    }
+    return last.result;
+  };
 }

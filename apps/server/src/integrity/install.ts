@@ -1,14 +1,19 @@
 /** Connects the verification and repair of a member's state to its peers, its operators and its metrics. */
-import { IntegrityService } from '@understudy/protocol';
+import { once } from 'node:events';
+import { etcdErrors, IntegrityService, RpcError, type ScrubResponse } from '@understudy/protocol';
 import type { FeatureContext } from '../dispatch/feature.js';
+import { STATE_LOST } from '../member/errors.js';
+import type { Member } from '../member/member.js';
 import { announceCorruption } from './announce.js';
 import { integrityRegistry } from './integrity-metrics.js';
 import { serveRecords } from './record-transfer.js';
 import type { RepairDeps, RepairHost } from './repair-deps.js';
 import { RepairPeers } from './repair-peers.js';
 import { RepairSupervisor } from './repair-supervisor.js';
-import { scrub } from './scrub.js';
 import { SetAsideStates } from './set-aside-states.js';
+
+/** A repair that has verified and fetched nothing for so long is reported as unfinished. */
+const STALL_MS = 3000;
 
 export type IntegrityContext = Pick<RepairHost, 'reopen'> & Pick<RepairDeps, 'repair'>;
 
@@ -25,4 +30,28 @@ export function installIntegrity(context: FeatureContext & IntegrityContext): vo
   integrity.repairFrom(() => peers.sources());
   tasks.add(new RepairSupervisor({ member, repair, host, peers, setAside }));
   tasks.add({ stop: () => setAside.close() });
+}
+
+/** Integrity.Scrub: verifies all records on request, and waits for their repair as long as it makes progress. */
+async function scrub(member: Member): Promise<ScrubResponse> {
+  if (member.isStateLost) throw RpcError.from(STATE_LOST);
+  const { integrity } = member.state;
+  const before = integrity.status();
+  await integrity.verify().catch((cause: unknown) => {
+    throw RpcError.from(etcdErrors.stopped, { cause });
+  });
+  let status = integrity.status();
+  while (status.corruption !== null) {
+    const { repairedRecords, verifiedBytes } = status;
+    await once(integrity, 'repaired', { signal: AbortSignal.timeout(STALL_MS) }).catch(() => undefined);
+    status = integrity.status();
+    if (status.corruption?.lacksCopies) break;
+    if (status.repairedRecords === repairedRecords && status.verifiedBytes === verifiedBytes) break;
+  }
+  return {
+    verifiedBytes: status.verifiedBytes - before.verifiedBytes,
+    failedChecks: status.failedChecks - before.failedChecks,
+    repairedRecords: status.repairedRecords - before.repairedRecords,
+    corruption: status.corruption?.detail ?? '',
+  };
 }

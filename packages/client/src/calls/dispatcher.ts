@@ -36,10 +36,9 @@ import {
 import { DeadlineList } from '../runtime/deadline-list.js';
 import { afterTurn } from '../runtime/timers.js';
 import { Call, type CallOwner, type CallSpec } from './call.js';
-import { callKind } from './call-kind.js';
+import { callKind, readKind } from './call-kind.js';
 import { checkMessage } from './check-message.js';
 import { rawMethod } from './raw-method.js';
-import { readKind } from './read-kind.js';
 import { StreamLine, type StreamRoute } from './stream-line.js';
 
 export interface DispatcherDeps {

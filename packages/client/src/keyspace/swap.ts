@@ -6,7 +6,6 @@ import { ClientError } from '../contracts/client-error.js';
 import type { KeyValue } from '../kv/key-value.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import { compareBytes } from '../runtime/bytes.js';
-import { randomId } from '../runtime/random-id.js';
 import type { WatchEvent } from '../watch/watcher.js';
 import type { Keys } from './keys.js';
 
@@ -93,4 +92,10 @@ async function firstChange(
 
 function unknownOutcome(cause: ClientError): ClientError {
   return new ClientError(cause.code, cause.message, { ...cause, outcome: 'unknown', retryable: false, cause });
+}
+
+/** 64 random bits in hexadecimal. The client's `random` cannot make them: it may be seeded alike in every process. */
+function randomId(): string {
+  const bytes = crypto.getRandomValues(new Uint8Array(8));
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }

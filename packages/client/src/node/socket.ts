@@ -1,10 +1,10 @@
 // A WebSocket of the package `ws`.
-import type { Socket as TcpSocket } from 'node:net';
+import { connect, type Socket as TcpSocket } from 'node:net';
+import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { type ClientOptions, WebSocket } from 'ws';
 import type { Socket, SocketDeps, SocketOptions } from '../connections/socket.js';
 import { TRUST } from '../contracts/tls-options.js';
 import { explainFailure, explainRefusal, NoWebSocket } from './failed-handshake.js';
-import { connectToSocket } from './unix-socket.js';
 
 const SEND_OPTIONS = { binary: true, compress: false };
 const TEMPORARY_REDIRECT = 307;
@@ -70,4 +70,11 @@ export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, opti
       socket.terminate();
     },
   };
+}
+
+/** A unix socket has no host, so its certificate must be for `localhost`, unless `tls` has another `servername`. */
+function connectToSocket(path: string, tls: ConnectionOptions | undefined, timeout: number): TcpSocket {
+  return tls === undefined
+    ? connect({ path, timeout })
+    : connectTls({ servername: 'localhost', ...tls, path, timeout });
 }

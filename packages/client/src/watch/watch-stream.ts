@@ -3,10 +3,12 @@
 // at the same revision when the reader has caught up. So one reader costs limited memory, and delays no other watch.
 import {
   type Event,
+  etcdErrorName,
   etcdErrors,
   type ResponseHeader,
   type RpcError,
   type RpcStatus,
+  StatusCode,
   type WatchCreateRequest,
   type WatchResponse,
 } from '@understudy/protocol';
@@ -20,7 +22,6 @@ import { otherCluster, withCode } from '../contracts/cluster-change.js';
 import { isAboutToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
 import { WatchChannel, type WatchSink } from './watch-channel.js';
-import { statusOfRefusal } from './watch-refusal.js';
 
 export interface WatchStreamDeps {
   readonly dispatcher: Dispatcher;
@@ -268,4 +269,19 @@ export class WatchStream implements WatchSink {
     this.close();
     this.events.failed(error);
   }
+}
+
+/**
+ * The status with which the server would have refused a call. It ends a watch with a text instead, such as
+ * `rpc error: code = PermissionDenied desc = etcdserver: permission denied`.
+ */
+function statusOfRefusal(cancelReason: string): RpcStatus {
+  const [, word = '', text = cancelReason] = /^rpc error: code = (\w+) desc = (.*)$/s.exec(cancelReason) ?? [];
+  const name = etcdErrorName(text);
+  if (name !== undefined) return etcdErrors[name];
+  const codeName = word.replace(/(?<=[a-z])[A-Z]/g, (letter) => `_${letter}`).toUpperCase();
+  const code = Object.hasOwn(StatusCode, codeName)
+    ? StatusCode[codeName as keyof typeof StatusCode]
+    : etcdErrors.watchCanceled.code;
+  return { ...etcdErrors.watchCanceled, code, text: text || 'watch canceled' };
 }

@@ -8,6 +8,7 @@ import type { Duplex } from 'node:stream';
 import {
   etcdErrors,
   findMethodByHttpPath,
+  type MessageType,
   type MethodDescriptor,
   RpcError,
   type ServerCall,
@@ -20,7 +21,6 @@ import {
 import { type WebSocket, WebSocketServer } from 'ws';
 import { AbortableCall } from '../calls/abortable-call.js';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
-import { encodedOnce } from '../calls/encoded-once.js';
 import { toRpcError } from '../calls/errors.js';
 import type { Logger } from '../calls/logger.js';
 import { scheduled } from '../calls/scheduled-pieces.js';
@@ -320,4 +320,13 @@ class SessionHandler implements ServerHandler {
   onDefect(error: unknown, method: MethodDescriptor): void {
     this.#member.logger.error({ err: error, method: method.path }, 'a call failed with an unexpected error');
   }
+}
+
+const encodings = new WeakMap<object, Uint8Array>();
+
+/** A service freezes a message that it sends to many streams, so that all of them share one encoding. */
+function encodedOnce(type: MessageType<object>, frozen: object): Uint8Array {
+  const bytes = encodings.get(frozen) ?? type.encode(frozen);
+  encodings.set(frozen, bytes);
+  return bytes;
 }

@@ -8,7 +8,6 @@
  */
 import type { Duplex } from 'node:stream';
 import { MAX_TIMER_MS } from '@understudy/waiting';
-import { EndedStreams } from './ended-streams.js';
 import type { HeaderList } from './header-list.js';
 import { Http2Endpoint, LAST_STREAM_IDS, type ReceiveLimits } from './http2-endpoint.js';
 import { ConnectionError, ErrorCode, protocolError } from './http2-errors.js';
@@ -16,6 +15,8 @@ import { Setting } from './http2-frames.js';
 import { Http2Stream } from './http2-stream.js';
 import { KeepAlive, type KeepAliveOptions } from './keep-alive.js';
 import { type HeaderMap, isMalformedRequest } from './request-headers.js';
+
+const MAX_ENDED_STREAMS = 64;
 
 export interface Http2Host {
   /** A new request; the host must set the stream's listener before it returns, and must not throw. */
@@ -173,5 +174,23 @@ export class Http2Connection extends Http2Endpoint {
 
   protected onDefect(error: unknown): void {
     this.#host.onDefect(error);
+  }
+}
+
+/**
+ * The last streams that the client itself ended, by END_STREAM or a reset: more frames on them are errors. On a stream
+ * that the server ended, more frames may still be in flight. A stream that is not in the list counts as one of those.
+ */
+class EndedStreams {
+  readonly #ids = new Uint32Array(MAX_ENDED_STREAMS);
+  #count = 0;
+
+  add(streamId: number): void {
+    this.#ids[this.#count % MAX_ENDED_STREAMS] = streamId;
+    this.#count += 1;
+  }
+
+  has(streamId: number): boolean {
+    return this.#ids.includes(streamId);
   }
 }

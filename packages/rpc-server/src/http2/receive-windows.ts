@@ -10,7 +10,6 @@ import { DEFAULT_WINDOW_BYTES, MAX_FRAME_BYTES, type Side } from './http2-frames
 import type { Http2Output } from './http2-output.js';
 import type { Http2Stream } from './http2-stream.js';
 import { MAX_READ_AHEAD_BYTES, ReadAhead, type ReadAheadBudget } from './read-ahead.js';
-import { RoundTrip } from './round-trip.js';
 
 export interface InitialWindows {
   /** The smallest receive window of a stream. */
@@ -107,5 +106,28 @@ export class ReceiveWindows {
     this.#heldBytes -= stream.heldBytes;
     stream.heldBytes = 0;
     this.grantConnection();
+  }
+}
+
+/** Measures the round trip of a connection, from each SETTINGS frame to its acknowledgement. */
+class RoundTrip {
+  /** The lower of the last two measurements, since a busy peer answers late. 0 before the first. */
+  ms = 0;
+  #lastMs = Number.POSITIVE_INFINITY;
+  #sentAtMs = 0;
+  #unacknowledged = 0;
+
+  sent(): void {
+    this.#unacknowledged += 1;
+    this.#sentAtMs = performance.now();
+  }
+
+  acknowledged(): void {
+    if (this.#unacknowledged === 0) return;
+    this.#unacknowledged -= 1;
+    if (this.#unacknowledged > 0) return;
+    const measuredMs = performance.now() - this.#sentAtMs;
+    this.ms = Math.min(measuredMs, this.#lastMs);
+    this.#lastMs = measuredMs;
   }
 }

@@ -2,13 +2,19 @@
  * Forwards an HTTP/1.1 request from a standby to a member, unchanged: method, path, query, body, and the user's own
  * credentials. A request that was forwarded once is not forwarded again.
  */
-import { type ClientRequest, type IncomingMessage, request as requestHttp, type ServerResponse } from 'node:http';
+import {
+  Agent,
+  type ClientRequest,
+  type IncomingMessage,
+  request as requestHttp,
+  type ServerResponse,
+} from 'node:http';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { answerUnavailable } from '../http/unavailable.js';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { agentFor } from './member-agent.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
+import { connectVerified } from './verified-dial.js';
 
 /** Headers of the connection, which are not forwarded (RFC 9110, section 7.6.1). */
 const HOP_HEADERS: ReadonlySet<string> = new Set([
@@ -102,4 +108,24 @@ function passOn(
       answerUnavailable(request, response, `the member at ${target.host} does not answer: ${error.message}`, 'unknown');
   });
   return onward;
+}
+
+const IDLE_MS = 5000;
+
+const pools = new WeakMap<ForwardOptions, Map<string, { readonly agent: Agent; readonly tls: DialTls | undefined }>>();
+
+/**
+ * A pool of verified connections, shared by calls with the same arguments. Node's global pool would also offer
+ * unverified ones. The agent adds TLS itself, so it is used with `node:http` for both schemes.
+ */
+function agentFor(target: URL, tls: DialTls | undefined, options: ForwardOptions): Agent {
+  const byOrigin = pools.get(options);
+  const known = byOrigin?.get(target.origin);
+  if (known !== undefined && known.tls === tls) return known.agent;
+  const agent = Object.assign(new Agent({ keepAlive: true, timeout: IDLE_MS }), {
+    createConnection: (_: unknown, done: Parameters<typeof connectVerified>[3]) =>
+      connectVerified(target, tls, options, done),
+  });
+  pools.set(options, (byOrigin ?? new Map()).set(target.origin, { agent, tls }));
+  return agent;
 }

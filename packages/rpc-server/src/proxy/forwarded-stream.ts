@@ -3,7 +3,7 @@
  * directions, and when one stream ends, so does the other. Neither side is read faster than the other accepts data.
  * A gRPC call that gets no status from the member fails with UNAVAILABLE, whatever a proxy in between has sent.
  */
-import { StatusCode } from '@understudy/protocol';
+import { GRPC_PREFIX_BYTES, StatusCode } from '@understudy/protocol';
 import { failAnswer } from '../grpc/grpc-answer.js';
 import { isGrpcContentType, isGrpcRequest } from '../grpc/grpc-request.js';
 import { refusalToKeep } from '../grpc/unread-answers.js';
@@ -14,7 +14,6 @@ import type { ClientRequest, FieldSink, Http2Client } from '../http2/http2-clien
 import { ErrorCode } from '../http2/http2-errors.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
-import { MessageBoundary } from './message-boundary.js';
 
 /** The connection of the client that a forwarded stream belongs to. */
 export interface StreamOwner {
@@ -177,4 +176,31 @@ function beginsGrpc(headers: HeaderMap, endStream: boolean): boolean {
 /** A proxy, or a member of an earlier release, may send UNAVAILABLE within a message. */
 function isCutOff({ 'grpc-status': status }: HeaderMap, { isWithinMessage }: MessageBoundary): boolean {
   return status === undefined || (isWithinMessage && Number(status) === StatusCode.UNAVAILABLE);
+}
+
+/** Follows the length prefixes of gRPC messages in a stream, without keeping the messages. */
+class MessageBoundary {
+  #prefixBytes = 0;
+  /** The rest of the body, once the prefix is complete. */
+  #length = 0;
+
+  get isWithinMessage(): boolean {
+    return this.#prefixBytes > 0;
+  }
+
+  push(chunk: Uint8Array): void {
+    for (let at = 0; at < chunk.length; ) {
+      if (this.#prefixBytes < GRPC_PREFIX_BYTES) {
+        // The first byte is the compression flag.
+        if (this.#prefixBytes > 0) this.#length = this.#length * 256 + (chunk[at] as number);
+        this.#prefixBytes += 1;
+        at += 1;
+      } else {
+        const skipped = Math.min(this.#length, chunk.length - at);
+        this.#length -= skipped;
+        at += skipped;
+      }
+      if (this.#prefixBytes === GRPC_PREFIX_BYTES && this.#length === 0) this.#prefixBytes = 0;
+    }
+  }
 }
