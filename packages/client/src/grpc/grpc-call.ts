@@ -1,13 +1,7 @@
 // One gRPC call on one HTTP/2 stream. Its sink gets the messages, and then one end, unless the call is cancelled.
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
-import {
-  GRPC_PREFIX_BYTES,
-  GrpcMessageReader,
-  type ProtocolError,
-  RpcError,
-  StatusCode,
-  type StreamSink,
-} from '@understudy/protocol';
+import { GrpcMessageReader, type ProtocolError, RpcError, StatusCode, type StreamSink } from '@understudy/protocol';
+import { grpcFrame } from '@understudy/protocol/internal';
 import { httpError, statusError, unavailable } from './grpc-errors.js';
 
 export interface CallOwner {
@@ -58,11 +52,7 @@ export class GrpcCall {
   /** Sends an encoded message. That of a unary call also ends the request. */
   write(payload: Uint8Array): void {
     if (this.isOver || this.stream?.writable !== true) return;
-    const frame = Buffer.allocUnsafe(GRPC_PREFIX_BYTES + payload.length);
-    // The message is not compressed.
-    frame[0] = 0;
-    frame.writeUInt32BE(payload.length, 1);
-    frame.set(payload, GRPC_PREFIX_BYTES);
+    const frame = grpcFrame(payload);
     if (this.requestBytes === undefined) this.stream.write(frame);
     else this.stream.end(frame);
   }

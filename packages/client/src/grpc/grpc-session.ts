@@ -1,5 +1,5 @@
 // The gRPC calls of one HTTP/2 connection.
-import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
+import type { ClientHttp2Session } from 'node:http2';
 import {
   AuthService,
   type CallMetadata,
@@ -14,6 +14,7 @@ import {
   type StreamSink,
   TxnRequest,
 } from '@understudy/protocol';
+import { grpcHeaders } from '@understudy/protocol/internal';
 import { onAbort } from '@understudy/waiting';
 import type { Session, Stream } from '../connections/transport.js';
 import { type CallOwner, GrpcCall } from './grpc-call.js';
@@ -92,7 +93,7 @@ export class GrpcSession implements Session, CallOwner {
     const answer = await new Promise<Uint8Array>((response, failed) => {
       const sink = new UnarySink({ response, failed });
       const end = (error: RpcError | undefined): void => {
-        unlisten?.();
+        unlisten();
         sink.end(error);
       };
       const stop = (error: RpcError | undefined): void => {
@@ -105,7 +106,7 @@ export class GrpcSession implements Session, CallOwner {
       };
       const giveUp = (): void => stop(unavailable('the server has not answered in time', 'unknown', signal?.reason));
       const call = this.add(method, { message, end }, method.kind === 'unary' ? payload.length : undefined);
-      const unlisten = signal && onAbort(signal, giveUp);
+      const unlisten = onAbort(signal, giveUp);
       if (signal?.aborted) giveUp();
       else this.begin(call, options, payload);
     });
@@ -159,16 +160,10 @@ export class GrpcSession implements Session, CallOwner {
     if (!this.acceptsCalls) call.abort(undefined);
     if (call.isOver) return;
     const { timeoutMs, requireLeader, token = this.token } = metadata;
-    const headers: OutgoingHttpHeaders = {
-      ':method': 'POST',
-      ':path': this.deps.basePath + call.path,
-      'content-type': 'application/grpc',
-      te: 'trailers',
-    };
-    if (timeoutMs !== undefined) headers['grpc-timeout'] = `${Math.ceil(timeoutMs)}m`;
-    if (requireLeader) headers['hasleader'] = 'true';
     // etcd refuses even a login that carries an expired token.
-    if (token !== '' && call.path !== AuthService.methods.authenticate.path) headers['token'] = token;
+    const sendsToken = token !== '' && call.path !== AuthService.methods.authenticate.path;
+    const headers = grpcHeaders(this.deps.basePath + call.path, sendsToken ? token : undefined, requireLeader);
+    if (timeoutMs !== undefined) headers['grpc-timeout'] = `${Math.ceil(timeoutMs)}m`;
     call.begin(this.deps.http2.request(headers));
     if (payload !== undefined) call.write(payload);
   }

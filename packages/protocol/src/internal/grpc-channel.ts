@@ -1,5 +1,5 @@
 // A gRPC client on one HTTP/2 session, which the caller dials. It never reconnects or retries, and fails with RpcError.
-import type { ClientHttp2Session } from 'node:http2';
+import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
 import { withTimeout } from '@understudy/waiting';
 import { GRPC_PREFIX_BYTES } from '../grpc/grpc-message.js';
 import { GrpcStream, unavailable } from './grpc-stream.js';
@@ -44,18 +44,8 @@ export class GrpcChannel {
   /** Starts a call with one encoded request. */
   open(path: string, request: Uint8Array, { token, isBidi, maxBufferedBytes }: StreamOptions): GrpcStream {
     if (this.isClosed) throw unavailable(this.#failure);
-    const stream = this.#session.request({
-      ':method': 'POST',
-      ':path': path,
-      'content-type': 'application/grpc',
-      te: 'trailers',
-      ...(token !== undefined && { token }),
-      ...(isBidi && { hasleader: 'true' }),
-    });
-    // The first byte stays 0: the message is not compressed.
-    const prefix = Buffer.alloc(GRPC_PREFIX_BYTES);
-    prefix.writeUInt32BE(request.length, 1);
-    stream.write(Buffer.concat([prefix, request]));
+    const stream = this.#session.request(grpcHeaders(path, token, isBidi));
+    stream.write(grpcFrame(request));
     if (!isBidi) stream.end();
     return new GrpcStream(stream, this.#maxMessageBytes, maxBufferedBytes);
   }
@@ -79,4 +69,26 @@ async function responseOf(stream: GrpcStream): Promise<Uint8Array> {
   for (let batch = await stream.take(); batch !== null; batch = await stream.take()) response ??= batch[0];
   if (response === undefined) throw unavailable('the call was closed without an answer');
   return response;
+}
+
+/** `token` is etcd's authentication token. With `requireLeader`, a server without a leader ends the call. */
+export function grpcHeaders(path: string, token: string | undefined, requireLeader = false): OutgoingHttpHeaders {
+  const headers: OutgoingHttpHeaders = {
+    ':method': 'POST',
+    ':path': path,
+    'content-type': 'application/grpc',
+    te: 'trailers',
+  };
+  if (token !== undefined) headers['token'] = token;
+  if (requireLeader) headers['hasleader'] = 'true';
+  return headers;
+}
+
+/** Puts the prefix of an uncompressed message before `payload`. */
+export function grpcFrame(payload: Uint8Array): Uint8Array {
+  const frame = Buffer.allocUnsafe(GRPC_PREFIX_BYTES + payload.length);
+  frame[0] = 0;
+  frame.writeUInt32BE(payload.length, 1);
+  frame.set(payload, GRPC_PREFIX_BYTES);
+  return frame;
 }

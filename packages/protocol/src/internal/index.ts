@@ -19,7 +19,7 @@ export {
   type ReadyCheck,
 } from './conditions.js';
 export { FairQueue } from './fair-queue.js';
-export { GrpcChannel } from './grpc-channel.js';
+export { GrpcChannel, grpcFrame, grpcHeaders } from './grpc-channel.js';
 export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';
 export { hasSlowDisk, heaviestClients, performanceOf, REPORT_FRESH_MS } from './member-performance.js';
