@@ -23,19 +23,14 @@ export interface Layer {
   readonly folders: readonly string[];
   /** Files directly in `src/` that every folder may import. */
   readonly shared: readonly string[];
+  /** The only folders of `src/` whose files may import each other in a cycle; `.` is `src/` itself. Add none. */
+  readonly cyclesIn: readonly string[];
   /** Terms of higher layers, which no line of `src/` may contain, not even in a comment. */
   readonly foreignTerms: readonly RegExp[];
 }
 
-interface LayerRow {
-  readonly imports?: readonly string[];
-  readonly bundled?: readonly string[];
-  readonly testImports?: readonly string[];
-  readonly pure?: boolean;
-  readonly folders?: readonly string[];
-  readonly shared?: readonly string[];
-  readonly foreignTerms?: readonly RegExp[];
-}
+/** A row names packages without their scope. */
+type LayerRow = Partial<Omit<Layer, 'folder' | 'name'>>;
 
 /** The key-value store, its command lines and Kubernetes. `Object.keys` and the `flags:` of a file are not meant. */
 const SERVER_TERMS = [
@@ -45,11 +40,12 @@ const SERVER_TERMS = [
 ];
 
 const ROWS: Readonly<Record<string, LayerRow>> = {
-  'packages/raft-core': { pure: true },
+  'packages/raft-core': { pure: true, cyclesIn: ['.'] },
   'packages/membership': {
     pure: true,
     testImports: ['testbed'],
     folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis', 'internal'],
+    cyclesIn: ['view', 'planner'],
   },
   'packages/waiting': {},
   'packages/store': {},
@@ -121,11 +117,13 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'snapshot',
       'salvage',
     ],
+    cyclesIn: ['key-index', 'watch'],
   },
   'packages/state-machine': {
     imports: ['cluster', 'mvcc', 'protocol', 'raft-core', 'raft-node', 'store'],
     testImports: ['testbed'],
     folders: ['records', 'tables', 'commands', 'store', 'database', 'integrity', 'salvage', 'internal'],
+    cyclesIn: ['commands'],
   },
   'packages/data-dir': {
     imports: ['cluster', 'mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'wal-level'],
@@ -146,6 +144,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     imports: ['protocol', 'text-files'],
     testImports: ['testbed'],
     folders: ['calls', 'node', 'tls', 'http', 'http2', 'grpc', 'proxy', 'port'],
+    cyclesIn: ['http2', 'grpc'],
   },
   'packages/client': {
     imports: ['protocol'],
@@ -242,6 +241,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'testing',
     ],
     shared: ['environment', 'version'],
+    cyclesIn: ['ladder/api'],
   },
 };
 
@@ -259,6 +259,7 @@ export const LAYERS: readonly Layer[] = Object.entries(ROWS).map(([folder, row])
   pure: row.pure ?? false,
   folders: row.folders ?? [],
   shared: row.shared ?? [],
+  cyclesIn: row.cyclesIn ?? [],
   foreignTerms: row.foreignTerms ?? [],
 }));
 

@@ -3,9 +3,10 @@
 // use everything that they declare. A finding has the file, the line and the rule.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import type { Layer } from './arrows.js';
-import { findImports, findNonReExports, parseSource } from './imports.js';
+import { findCycles } from './cycles.js';
+import { findImports, findNonReExports, type ImportUse, parseSource } from './imports.js';
 
 export interface Finding {
   /** Relative to the repository, with `/`. */
@@ -14,6 +15,7 @@ export interface Finding {
   readonly line: number;
   readonly rule:
     | 'arrow'
+    | 'cycle'
     | 'deep-import'
     | 'face'
     | 'leaves-package'
@@ -62,11 +64,15 @@ export function checkLayers(input: LayersInput): Finding[] {
     const check = new WorkspaceCheck(input, workspace, byName, rootManifest, findings);
     check.checkManifest();
     for (const path of sourceFiles(join(input.root, workspace.folder))) check.checkFile(path);
+    check.checkCycles();
   }
   return findings.sort((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1));
 }
 
 class WorkspaceCheck {
+  /** What each file of `src/` imports by a relative path. The paths begin below `src/`, and have no extension. */
+  private readonly imports = new Map<string, string[]>();
+
   constructor(
     private readonly input: LayersInput,
     private readonly workspace: Workspace,
@@ -105,11 +111,30 @@ class WorkspaceCheck {
       }
     }
     if (inSource) this.checkTerms(file, source.text);
-    for (const { specifier, line } of findImports(source)) {
+    const uses = findImports(source);
+    if (inSource) this.recordImports(file, uses);
+    for (const { specifier, line } of uses) {
       if (specifier.startsWith('.')) this.checkRelative(path, file, line, specifier, inSource);
       else if (isBuiltin(specifier)) this.checkBuiltin(file, line, specifier, inSource);
       else this.checkPackage(file, line, specifier, inSource);
     }
+  }
+
+  checkCycles(): void {
+    const { folder, layer } = this.workspace;
+    if (layer === undefined) return;
+    for (const cycle of findCycles(this.imports)) {
+      if (cycle.every((name) => layer.cyclesIn.includes(posix.dirname(name)))) continue;
+      this.add(`${folder}/src`, 0, 'cycle', `files import each other: ${cycle.join(' -> ')}`);
+    }
+  }
+
+  private recordImports(file: string, uses: readonly ImportUse[]): void {
+    const name = posix.relative(`${this.workspace.folder}/src`, file).replace(SOURCE_FILE, '');
+    const targets = uses
+      .filter(({ specifier }) => specifier.startsWith('.'))
+      .map(({ specifier }) => posix.join(name, '..', specifier.replace(/\.js$/, '')));
+    this.imports.set(name, targets);
   }
 
   private checkTerms(file: string, text: string): void {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LAYERS, type Layer } from '../src/arrows.js';
+import { findCycles } from '../src/cycles.js';
 import { checkLayers } from '../src/layers.js';
 
 const layer = (name: string, rest: Partial<Layer> = {}): Layer => ({
@@ -14,6 +15,7 @@ const layer = (name: string, rest: Partial<Layer> = {}): Layer => ({
   pure: false,
   folders: [],
   shared: [],
+  cyclesIn: [],
   foreignTerms: [],
   ...rest,
 });
@@ -22,7 +24,7 @@ const TABLE: readonly Layer[] = [
   layer('base', { pure: true }),
   layer('store'),
   layer('upper', { imports: ['@understudy/base'], testImports: ['@understudy/top'] }),
-  layer('house', { folders: ['lower', 'middle'], shared: ['version'] }),
+  layer('house', { folders: ['lower', 'middle'], shared: ['version'], cyclesIn: ['middle'] }),
   layer('top', { imports: ['@understudy/upper', '@understudy/base'], bundled: ['@understudy/base'] }),
 ];
 
@@ -75,6 +77,18 @@ describe('layers', () => {
     expect(rules()).toContain('packages/upper/src/back.ts:2 arrow');
   });
 
+  it.each([
+    ['lower', ['packages/house/src:0 cycle']],
+    ['middle', []],
+  ])('refuses a cycle, even of types, unless its folder is listed: %s', (folder, findings) => {
+    write(`packages/house/src/${folder}/a.ts`, `import './b.js';\nimport './c.js';\n`);
+    write(`packages/house/src/${folder}/b.ts`, `import './c.js';\n`);
+    write(`packages/house/src/${folder}/c.ts`, '');
+    expect(rules()).toEqual([]);
+    write(`packages/house/src/${folder}/c.ts`, `import type { A } from './a.js';\n`);
+    expect(rules()).toEqual(findings);
+  });
+
   it('holds the folders of a package to their order', () => {
     write('packages/house/src/version.ts', 'export const version = 1;\n');
     write('packages/house/src/main.ts', `import './middle/a.js';\nimport './lower/b.js';\n`);
@@ -83,6 +97,8 @@ describe('layers', () => {
     write('packages/house/src/lower/b.ts', `import '../middle/a.js';\nimport '../main.js';\n`);
     write('packages/house/src/attic/d.ts', `import '../lower/b.js';\n`);
     expect(rules()).toEqual([
+      'packages/house/src:0 cycle',
+      'packages/house/src:0 cycle',
       'packages/house/src/attic/d.ts:1 folder-order',
       'packages/house/src/lower/b.ts:1 folder-order',
       'packages/house/src/lower/b.ts:2 folder-order',
@@ -202,11 +218,7 @@ describe('layers', () => {
 
   it('has a table without cycles', () => {
     const imports = new Map(LAYERS.map(({ name, imports: targets }) => [name, targets]));
-    const visit = (name: string, path: readonly string[]): void => {
-      expect(path, `${[...path, name].join(' -> ')} is a cycle`).not.toContain(name);
-      for (const target of imports.get(name) ?? []) visit(target, [...path, name]);
-    };
-    for (const name of imports.keys()) visit(name, []);
+    expect(findCycles(imports)).toEqual([]);
   });
 });
 
