@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { newStandbyInfo } from '../src/directory/standby-info.js';
-import { StandbyLoop, type StandbyMachine } from '../src/standby/standby-loop.js';
+import type { StandbyMachine } from '../src/standby/contracts.js';
+import { StandbyLoop } from '../src/standby/standby-loop.js';
 import { spyLogger } from './fixtures.js';
 
 it.each([

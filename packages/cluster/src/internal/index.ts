@@ -159,15 +159,15 @@ export { Registrar } from '../registry/registrar.js';
 export type { StandbyRegistry } from '../registry/standby-registry.js';
 export { startReplicaOn } from '../replica/start-replica.js';
 export type { Advice } from '../runtime/advice.js';
-export { deferred } from '../runtime/deferred.js';
 export { ClusterError, DirectoryError } from '../runtime/errors.js';
 export { repeat, repeatWithTime, type TickSource } from '../runtime/repeat.js';
 export { searchCluster } from '../standby/cluster-search.js';
+export type { Find, Link, StandbyMachine } from '../standby/contracts.js';
 export { watchVoter } from '../standby/leader-watch.js';
 export { type ConnectToMember, linkToLeader } from '../standby/registration-link.js';
 export { RegistrationSession } from '../standby/registration-session.js';
 export type { ReportStream } from '../standby/report-exchange.js';
-export { type Activation, type Find, type Link, StandbyLoop, type StandbyMachine } from '../standby/standby-loop.js';
+export { type Activation, StandbyLoop } from '../standby/standby-loop.js';
 export {
   type AutomaticRemoval,
   AutomationTable,

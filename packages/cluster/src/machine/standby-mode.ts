@@ -12,9 +12,10 @@ import { standbyMoveRefusal } from '../peers/identity-messages.js';
 import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { searchCluster } from '../standby/cluster-search.js';
+import type { StandbyMachine } from '../standby/contracts.js';
 import { watchVoter } from '../standby/leader-watch.js';
 import { type ConnectToMember, linkToLeader } from '../standby/registration-link.js';
-import { StandbyLoop, type StandbyLoopDeps, type StandbyMachine } from '../standby/standby-loop.js';
+import { StandbyLoop, type StandbyLoopDeps } from '../standby/standby-loop.js';
 import type { Mode, ModeEnd } from './mode.js';
 
 export interface StandbySettings extends Pick<StandbyLoopDeps, 'advice' | 'onLeaderChange'> {

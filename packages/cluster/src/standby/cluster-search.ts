@@ -9,7 +9,7 @@ import { sameUrls } from '../net/urls.js';
 import { askMachine, hasCurrentAddresses } from '../peers/ask-machine.js';
 import { type Answer, reportsIn, someDestinations } from '../peers/discovery.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
-import type { Find } from './standby-loop.js';
+import type { Find } from './contracts.js';
 
 /** After a report that names a leader, others may still come for so long: they may be newer. */
 const GRACE_MS = 200;

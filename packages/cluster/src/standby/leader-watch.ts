@@ -3,13 +3,12 @@
  * standby keeps a stream to each of the other voters, which name a new leader as soon as they know it.
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
-import { backoffMs } from '@understudy/waiting';
+import { backoffMs, sleep } from '@understudy/waiting';
 import type { ClusterReport } from '../records/member-view.js';
 import type { StandbyReport } from '../records/standby-messages.js';
+import type { Watch } from './contracts.js';
 import { type ConnectToMember, reportTo } from './registration-link.js';
 import { clusterOf, ReportExchange } from './report-exchange.js';
-import type { Watch } from './standby-loop.js';
 
 /** The backoff before a voter is dialled again. A voter of an earlier release closes every stream. */
 const BACKOFF = { baseMs: 250, maxMs: 8000 };
@@ -46,7 +45,7 @@ export function watchVoter(connect: ConnectToMember): Watch {
         }).run(stream),
       );
       failures = performance.now() - beganMs > BACKOFF.maxMs ? 1 : failures + 1;
-      await delay(backoffMs(failures, BACKOFF), undefined, { signal }).catch(() => undefined);
+      await sleep(backoffMs(failures, BACKOFF), signal);
     }
   };
 }

@@ -1,8 +1,8 @@
 /** The connections of a standby to members. The messages to the leader are those of `registration-session.ts`. */
 
+import type { Link, StandbyMachine } from './contracts.js';
 import { RegistrationSession } from './registration-session.js';
 import type { ReportStream } from './report-exchange.js';
-import type { Link, StandbyMachine } from './standby-loop.js';
 
 /** One connection, in the host's encoding. */
 export interface MemberConnection {

@@ -9,10 +9,8 @@ import { proofOf } from '../peers/secret-proof.js';
 import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
+import type { LinkOwner, StandbyMachine } from './contracts.js';
 import { clusterOf, ReportExchange, type ReportStream } from './report-exchange.js';
-import type { LinkOwner, StandbyMachine } from './standby-loop.js';
-
-export type { ReportStream } from './report-exchange.js';
 
 const ASKS_FOR_CHALLENGE = new Uint8Array(0);
 

@@ -5,79 +5,20 @@
  * process can run many.
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs, deferred, sleep } from '@understudy/waiting';
 import { newStandbyInfo, type StandbyInfo } from '../directory/standby-info.js';
 import { relationTo } from '../identity/compare.js';
 import { OlderCopies, reportsToFollow, sharesMember, withInitialDirectories } from '../identity/followed-cluster.js';
 import { initialDirectoriesIn } from '../identity/initial-directories.js';
-import type { KeptData } from '../identity/set-aside-data.js';
 import { sameUrls } from '../net/urls.js';
 import { describeOther, OLDER_COPY_FOUND } from '../peers/identity-messages.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
-import { deferred } from '../runtime/deferred.js';
 import type { Logger } from '../runtime/logger.js';
-import { backoffMs } from '../runtime/waiting.js';
 import { findOwnRecord } from './cluster-search.js';
+import type { Find, Link, StandbyMachine, Watch } from './contracts.js';
 import { VoterWatches } from './leader-watch.js';
 import { describeFailedSearch, describeOutage, type StandbyAdvice, WaitLog } from './wait-log.js';
-
-export interface StandbyMachine {
-  readonly name: string;
-  readonly peerUrls: readonly string[];
-  readonly clientUrls: readonly string[];
-  readonly zone: string;
-  readonly standbyOnly: boolean;
-  /** Its former ids as a member; 16 hexadecimal digits. */
-  readonly formerIds: readonly string[];
-  /** More URLs at which to look for the cluster if no known member answers. */
-  readonly join: readonly string[];
-  /** `join` leads to an orchestrator's present machines, so it is never stale. */
-  readonly hasDynamicAddresses?: boolean;
-  /** The cluster's secret, if this machine has it. */
-  readonly secret?: Uint8Array | null;
-  /** Replaces `secret` if the machine has several. */
-  readonly secrets?: readonly Uint8Array[];
-  /** The data of its former memberships that the cluster may lack. */
-  readonly keptData?: () => KeptData | null;
-}
-
-/** How a link to the leader ended. */
-export interface LinkEnd {
-  /** The leader had accepted the registration: the next attempt need not wait long. */
-  readonly registered: boolean;
-  readonly reason: string;
-}
-
-/** The standby that a link belongs to. */
-export interface LinkOwner {
-  readonly registration: string;
-  /** Asks the leader to delete the registration. */
-  readonly leaving?: boolean;
-  /**
-   * Called with each cluster that the leader sends; `syncIntervalMs` is the policy's; `untrusted` is why it is not
-   * activated.
-   */
-  onCluster(cluster: ClusterReport, syncIntervalMs: number, untrusted?: string): void;
-  /** Called if the leader says that another machine has this registration. The connection then ends. */
-  onDuplicate?(): void;
-  /** Called with the reason why the leader finds this machine unfit to vote; empty if it is fit. */
-  onVerdict?(unfit: string): void;
-}
-
-/** Opens a connection to the leader and resolves when it has ended. Never rejects. */
-export type Link = (cluster: ClusterReport, owner: LinkOwner, signal: AbortSignal) => Promise<LinkEnd>;
-
-/** Calls `onLeader` whenever the voter at these URLs names a leader, until `signal` aborts. Never rejects. */
-export type Watch = (
-  peerUrls: readonly string[],
-  registration: string,
-  onLeader: (cluster: ClusterReport, term: number) => void,
-  signal: AbortSignal,
-) => Promise<void>;
-
-/** The reports of those URLs that answer; `onFailure` gets a sentence for each of the others. Never rejects. */
-export type Find = (urls: readonly string[], onFailure?: (cause: string) => void) => Promise<ClusterReport[]>;
 
 export interface StandbyLoopDeps {
   readonly logger: Logger;
@@ -224,8 +165,7 @@ export class StandbyLoop {
       failures = registered || round.signal.aborted ? 1 : failures + 1;
       const pauseMs = backoffMs(failures, { baseMs: FIRST_PAUSE_MS, maxMs: this.#syncIntervalMs }, Math.random());
       // The pause after an announcement is not cut short, so that the standbys do not all dial the new leader at once.
-      const pause = { signal: round.signal.aborted ? signal : round.signal };
-      await delay(pauseMs, undefined, pause).catch(() => undefined);
+      await sleep(pauseMs, round.signal.aborted ? signal : round.signal);
     }
     return null;
   }

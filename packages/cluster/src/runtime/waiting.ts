@@ -1,1 +1,0 @@
-export { backoffMs, withTimeout } from '@understudy/waiting';
