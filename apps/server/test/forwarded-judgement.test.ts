@@ -57,7 +57,7 @@ beforeEach(async () => {
     replay,
     config: { electionTimeoutMs: 1000 },
     isLearner: false,
-    findings: { isWithheld: () => false },
+    findings: { isWithheld: () => false, identity: { secondLeader: null } },
   } as unknown as Member;
   const calls = new LeaderCalls(member);
   const table = new ServiceTableBuilder();

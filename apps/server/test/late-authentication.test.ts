@@ -95,7 +95,7 @@ beforeEach(async () => {
   member = {
     ...{ state, readBarrier, header, isLearner: false, replay: { over: true } },
     memory: roomOf(state.mvcc),
-    findings: { isWithheld: () => false },
+    findings: { isWithheld: () => false, identity: { secondLeader: null } },
     config: {
       initialRootPassword: null,
       electionTimeoutMs: 1000,

@@ -9,7 +9,7 @@ import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import { LeaderCalls } from '../src/dispatch/leader-calls.js';
 import { LeaseCheckpoints } from '../src/lease/lease-checkpoints.js';
 import { addLeaseService } from '../src/lease/lease-service.js';
-import type { Member } from '../src/member/member.js';
+import { Member } from '../src/member/member.js';
 import { RpcCounts } from '../src/telemetry/rpc-counts.js';
 
 const ignore = (): void => undefined;
@@ -46,7 +46,8 @@ export class RenewalMember {
       config: { electionTimeoutMs: 1000, maxRequestBytes: 1024, initialRootPassword: null },
       metrics: { counts: { leasesRenewed: 0 }, rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) },
       replay: { over: true },
-      findings: { isWithheld: () => false },
+      convertError: Member.prototype.convertError,
+      findings: { isWithheld: () => false, identity: { secondLeader: null } },
       header: ignore,
       supports: () => true,
       readBarrier: () => this.node.commitBarrier().then(() => this.#applied()),
