@@ -11,7 +11,7 @@ import type { GenerationReport, Sighting } from './report.js';
 export const UNKNOWN_MEMBERS = '*';
 export const NOT_LISTED = 'peers must list the address of each copy, and not that of a load balancer';
 
-/** The most that one probe adds to an absence. */
+/** The most that one survey adds to an absence. */
 const MAX_STEP_MS = 5000;
 const MAX_CALLERS = 256;
 
@@ -25,7 +25,7 @@ export interface Census extends Pick<GenerationReport, 'absentMs'> {
 /** The census of a cluster that works, and whose members are therefore known. */
 export const EMPTY_CENSUS: Census = { absentMs: {}, urls: [], idle: new Map() };
 
-/** A probe of a machine without a leader. */
+/** A survey of a machine without a leader. */
 interface Round {
   readonly sightings: readonly Sighting[];
   readonly memberUrls: readonly string[];

@@ -1,4 +1,4 @@
-/** Serve, wait, yield to another cluster, or start a new generation? Decided after each probe. Pure. */
+/** Serve, wait, yield to another cluster, or start a new generation? Decided after each survey. Pure. */
 import { reportsIn } from '@understudy/cluster/internal';
 import { NOT_LISTED, whyUnanswered } from './census.js';
 import { type Decision, type Situation, yieldTo } from './decision.js';

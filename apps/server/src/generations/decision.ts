@@ -14,7 +14,7 @@ export interface Policy extends Pick<GenerationOptions, 'isAutomatic' | 'goneAft
   readonly expectedCopies: number | undefined;
 }
 
-/** What a member or standby knows when a probe has ended. */
+/** What a member or standby knows when a survey has ended. */
 export interface Situation extends Policy {
   readonly own: GenerationReport;
   /** The machines of this deployment that have answered, beginning with `own`. */
@@ -41,7 +41,7 @@ export interface Serve {
   readonly warning?: string;
 }
 
-/** The cluster has no leader. Keep the vote, and probe again. */
+/** The cluster has no leader. Keep the vote, and survey again. */
 export interface Stalled {
   readonly kind: 'stalled';
   readonly reason: string;
@@ -54,7 +54,7 @@ export interface Stalled {
   readonly needsRequest?: boolean;
 }
 
-/** Refuse writes and lease renewals, and probe again. */
+/** Refuse writes and lease renewals, and survey again. */
 export interface Withhold {
   readonly kind: 'withhold';
   readonly reason: string;

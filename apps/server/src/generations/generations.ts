@@ -1,21 +1,25 @@
-/** Attaches generations to a server. It turns timers, probes and modes into events for `step`, and executes the effects. */
+/** Attaches generations to a server. It turns timers, surveys and modes into events for `step`, and executes the effects. */
+
+import { join } from 'node:path';
 import { type Check, type ClusterChange, type ModeEnd, planBootstrap } from '@understudy/cluster/internal';
 import { ConfigError, recoverSurvivor } from '@understudy/data-dir';
 import { formatId, randomId } from '@understudy/state-machine';
+import type { Disk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';
 import type { Attachment, AttachmentHost, ClusterMode } from '../modes/attachment.js';
 import type { Renewal, Yield } from './decision.js';
 import { LeaderContact } from './leader-contact.js';
 import type { GenerationOptions } from './options.js';
 import { clusterIdOf, positionOf } from './position.js';
-import { probe } from './probe.js';
-import { readGenerationRecord, writeGenerationRecord } from './record-file.js';
 import { GENERATION_HEADER, MAX_REPORTED } from './report.js';
 import {
+  type GenerationRecord,
   initialState,
-  isProbeDue,
+  isSurveyDue,
   isWithheld,
   type Moment,
+  NO_RECORD,
   obstacleIn,
   recordOf,
   reportOf,
@@ -26,7 +30,9 @@ import {
 } from './state.js';
 import { type Effect, type Occurrence, step } from './step.js';
 import { Successors } from './successors.js';
+import { surveyCopies } from './survey.js';
 
+const RECORD_FILE = 'generation.json';
 const TICK_MS = { serving: 500, starting: 50 } as const;
 
 export class Generations implements Attachment, Check {
@@ -59,7 +65,7 @@ export class Generations implements Attachment, Check {
       peerUrl: config.advertisePeerUrls[0] ?? '',
       names: config.join,
     };
-    const record = await readGenerationRecord(config.dataDir, deps.environment.disk);
+    const record = await readRecord(config.dataDir, deps.environment.disk);
     return new Generations(deps, config, options, initialState(settings, record, performance.now()));
   }
 
@@ -154,32 +160,32 @@ export class Generations implements Attachment, Check {
       ...standbys.flatMap(({ peerUrls }) => peerUrls),
     ]);
     this.#step({ kind: 'tick' }, moment);
-    return isProbeDue(this.#state, moment);
+    return isSurveyDue(this.#state, moment);
   }
 
   async run(): Promise<void> {
     const moment = this.#moment();
     if (moment.position === null) return;
-    this.#step({ kind: 'probe-began' }, moment);
+    this.#step({ kind: 'survey-began' }, moment);
     const { hasLeader, leaderUrls, memberUrls } = moment.position;
     const { census, decision, needsRecount, serving, settings } = this.#state;
     const { dial } = this.#deps.peerPort;
-    // A machine that is called probes too.
+    // A machine that is told its caller starts a survey of its own.
     const calls = needsRecount || warningIn(decision) !== null;
-    const sightings = await probe(calls ? { ...dial, caller: settings.peerUrl } : dial, this.#config, {
+    const sightings = await surveyCopies(calls ? { ...dial, caller: settings.peerUrl } : dial, this.#config, {
       knownUrls: [...census.urls, ...(hasLeader ? leaderUrls : memberUrls)],
       followsAnswers: !hasLeader,
       // After a quick restart, no other cluster can have taken precedence.
       isHurried: serving === null && Boolean(reportOf(this.#state, moment).tenure?.quorumSinceMs),
     });
-    this.#step({ kind: 'probe-ended', sightings });
-    this.#successors.noteProbe(sightings, moment.position.clusterId);
+    this.#step({ kind: 'survey-ended', sightings });
+    this.#successors.noteSurvey(sightings, moment.position.clusterId);
     const refusal = whyOnlyYieldHelps(this.#state.decision);
     if (refusal !== null && moment.isRequested && !moment.mayYield) this.#options.onRefused?.(refusal);
   }
 
   async whyAwaitSuccessor(): Promise<string | null> {
-    const sightings = await probe(this.#deps.peerPort.dial, this.#config, {
+    const sightings = await surveyCopies(this.#deps.peerPort.dial, this.#config, {
       knownUrls: [],
       followsAnswers: false,
       isHurried: true,
@@ -208,8 +214,20 @@ export class Generations implements Attachment, Check {
 
   #save(): Promise<void> {
     const { disk } = this.#deps.environment;
-    const written = this.#writes.then(() => writeGenerationRecord(this.#config.dataDir, recordOf(this.#state), disk));
+    const written = this.#writes.then(() =>
+      writeDurably(this.#config.dataDir, RECORD_FILE, `${JSON.stringify(recordOf(this.#state))}\n`, disk),
+    );
     this.#writes = written.catch(() => undefined);
     return written;
+  }
+}
+
+/** A damaged file counts as missing: the other machines have the same facts. */
+async function readRecord(dataDir: string, disk: Disk): Promise<GenerationRecord> {
+  const text = await readText(join(dataDir, RECORD_FILE), disk);
+  try {
+    return { ...NO_RECORD, ...(JSON.parse(text ?? '{}') as Partial<GenerationRecord>) };
+  } catch {
+    return NO_RECORD;
   }
 }

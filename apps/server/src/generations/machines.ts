@@ -26,7 +26,7 @@ export function hasLeader({ member }: GenerationReport): boolean {
   return Boolean(member?.leaderId);
 }
 
-/** Its release has no generations. */
+/** Whether the machine runs a release without generations. */
 export function isPassive({ processId }: GenerationReport): boolean {
   return processId === '';
 }

@@ -17,7 +17,7 @@ export interface GenerationOptions {
   readonly isRequested: () => boolean;
   /** Whether the request lets this cluster give up its data to another that works. Default false. */
   readonly mayYield?: () => boolean;
-  /** Called after each probe that finds that a request lacks `mayYield`. */
+  /** Called after each survey that finds that a request lacks `mayYield`. */
   readonly onRefused?: (reason: string) => void;
   /** The time to live, in milliseconds, of each lease that the clients of this machine rely on. */
   readonly leases: () => ReadonlyMap<string, number>;

@@ -6,7 +6,7 @@ export const GENERATION_HEADER = 'understudy-generation';
 /** The most entries of each list in a report, since headers are limited in size. */
 export const MAX_REPORTED = 16;
 
-/** One answer of a probe. */
+/** One answer of a survey. */
 export type Sighting = Answer & {
   readonly generation?: GenerationReport | undefined;
   /** The names of `join` do not list this address. */

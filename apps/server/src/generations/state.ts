@@ -4,7 +4,7 @@ import { type Decision, type Policy, SETTLE_MS } from './decision.js';
 import type { GenerationReport, MemberPosition } from './report.js';
 import { afterRestart, type OwnTenure, tenureAt } from './tenure.js';
 
-/** The pause between two probes. It grows with the number of machines, since each asks all. */
+/** The pause between two surveys. It grows with the number of machines, since each asks all. */
 const PAUSE_MS = { unsettled: 400, leading: 5000, perMachine: 50 } as const;
 /** Most elections are over by then. */
 const ELECTION_MS = 1000;
@@ -47,22 +47,22 @@ export interface State extends Omit<GenerationRecord, 'absentMs'> {
   readonly settings: Settings;
   readonly census: Census;
   readonly decision: Decision;
-  /** The cluster that has passed a probe, and the wall-clock time of that. */
+  /** The cluster that has passed a survey, and the wall-clock time of that. */
   readonly serving: { readonly clusterId: string; readonly sinceMs: number } | null;
-  /** It was absent or had a rival, and has not passed a probe since. */
+  /** It was absent or had a rival, and has not passed a survey since. */
   readonly needsCheck: boolean;
   /** It has served, and yielded since. Clones have one cluster id, so the id does not show that. */
   readonly hasYielded: boolean;
   readonly isListed: boolean;
-  /** A machine has asked this one to probe. */
+  /** A machine has asked this one to survey. */
   readonly wasCalled: boolean;
   /** It leads, and a machine of its cluster has another number of copies. */
   readonly needsRecount: boolean;
   /** A recovery has failed on the data of this member. */
   readonly unusableMemberId: string | null;
-  /** Where it stood when the pending probe began; null if there is none, or if the process was paused during it. */
-  readonly probedFrom: Position | null;
-  readonly lastProbe: { readonly atMs: number; readonly machines: number };
+  /** Where it stood when the pending survey began; null if there is none, or if the process was paused during it. */
+  readonly surveyedFrom: Position | null;
+  readonly lastSurvey: { readonly atMs: number; readonly machines: number };
   readonly tickedAtMs: number;
   /** No client of this machine has renewed a lease after this time. */
   readonly ledAtMs: number;
@@ -91,8 +91,8 @@ export function initialState(settings: Settings, record: GenerationRecord, nowMs
     wasCalled: false,
     needsRecount: false,
     unusableMemberId: null,
-    probedFrom: null,
-    lastProbe: { atMs: nowMs - PAUSE_MS.unsettled, machines: 0 },
+    surveyedFrom: null,
+    lastSurvey: { atMs: nowMs - PAUSE_MS.unsettled, machines: 0 },
     tickedAtMs: nowMs,
     ledAtMs: nowMs,
     strandedAtMs: nowMs,
@@ -147,7 +147,7 @@ export function mayBeTakenForGone({ ledAtMs, settings }: State, nowMs: number): 
   return nowMs - ledAtMs > Math.max(settings.goneAfterMs, SETTLE_MS);
 }
 
-/** Why the cluster does not work, if the last probe has found that out. */
+/** Why the cluster does not work, if the last survey has found that out. */
 export function obstacleIn(decision: Decision): string | null {
   if (decision.kind === 'stalled') return `there is no leader: ${decision.reason}`;
   return decision.kind === 'withhold' ? decision.reason : null;
@@ -168,8 +168,8 @@ export function whyNotReady(state: State, { position, nowMs, leases }: Moment): 
   return holdsFormer ? 'it still holds locks of its former cluster' : null;
 }
 
-export function isProbeDue(state: State, { position, nowMs }: Moment): boolean {
-  const pausedMs = nowMs - state.lastProbe.atMs - state.lastProbe.machines * PAUSE_MS.perMachine;
+export function isSurveyDue(state: State, { position, nowMs }: Moment): boolean {
+  const pausedMs = nowMs - state.lastSurvey.atMs - state.lastSurvey.machines * PAUSE_MS.perMachine;
   if (position === null || pausedMs < PAUSE_MS.unsettled) return false;
   if (!position.hasLeader) return nowMs - state.ledAtMs >= ELECTION_MS;
   const isUnsettled = isWithheld(state, position.clusterId, nowMs) || warningIn(state.decision) !== null;

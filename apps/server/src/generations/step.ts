@@ -1,5 +1,5 @@
 /**
- * The protocol by which the copies of an app replace a lost cluster, and stay one cluster. A machine probes the others
+ * The protocol by which the copies of an app replace a lost cluster, and stay one cluster. A machine surveys the others
  * before it serves, while it has no leader, and now and then while it leads. `decide.ts` has the rules; this file keeps the
  * facts and clocks that they need. Pure: `generations.ts` supplies the events, and executes the effects.
  */
@@ -25,19 +25,19 @@ import { maxOutageMs, tenureAt, tenureOf } from './tenure.js';
 
 /** A warning is logged when it has lasted this long. */
 const PATIENCE_MS = 5000;
-/** If the process was paused for this long during a probe, the answers are outdated. */
+/** If the process was paused for this long during a survey, the answers are outdated. */
 const PAUSED_MS = 2000;
 /** How often the time of the last leader is stored, within the longest outage that does not interrupt a tenure. */
 const SAVES_PER_OUTAGE = 6;
 
 export type Occurrence =
-  /** At least twice a second, also during a probe. */
+  /** At least twice a second, also during a survey. */
   | { readonly kind: 'tick' }
   /** `storedUrl` is where its cluster knows this member, before it has published its present address. */
   | { readonly kind: 'mode-began'; readonly storedUrl: string | undefined }
   | { readonly kind: 'called'; readonly peerUrl: string }
-  | { readonly kind: 'probe-began' }
-  | { readonly kind: 'probe-ended'; readonly sightings: readonly Sighting[] }
+  | { readonly kind: 'survey-began' }
+  | { readonly kind: 'survey-ended'; readonly sightings: readonly Sighting[] }
   | { readonly kind: 'left'; readonly change: Renewal | Yield; readonly wasMember: boolean }
   | { readonly kind: 'recovery-failed'; readonly memberId: string };
 
@@ -60,13 +60,13 @@ type Placed = Moment & { readonly position: Position };
 
 export function step(before: State, event: Event): Step {
   const { state, effects } =
-    event.kind === 'probe-ended'
-      ? endProbe(before, event, event.sightings)
+    event.kind === 'survey-ended'
+      ? endSurvey(before, event, event.sightings)
       : { state: apply(before, event), effects: [] };
   return { state, effects: storedForm(state) === storedForm(before) ? effects : [{ kind: 'save' }, ...effects] };
 }
 
-function apply(state: State, event: Exclude<Event, { kind: 'probe-ended' }>): State {
+function apply(state: State, event: Exclude<Event, { kind: 'survey-ended' }>): State {
   const { position } = event;
   const { peerUrl } = state.settings;
   switch (event.kind) {
@@ -74,14 +74,14 @@ function apply(state: State, event: Exclude<Event, { kind: 'probe-ended' }>): St
       return tick(state, event);
     case 'mode-began': {
       const first = position?.clusterId ? { clusterId: position.clusterId, peerUrl: event.storedUrl ?? peerUrl } : null;
-      return { ...state, last: state.last ?? first, probedFrom: null };
+      return { ...state, last: state.last ?? first, surveyedFrom: null };
     }
     case 'called':
       return event.peerUrl === peerUrl
         ? state
         : { ...state, census: withCaller(state.census, event.peerUrl), wasCalled: true };
-    case 'probe-began':
-      return { ...state, probedFrom: position, wasCalled: false };
+    case 'survey-began':
+      return { ...state, surveyedFrom: position, wasCalled: false };
     case 'left':
       return leave(state, event);
     case 'recovery-failed':
@@ -99,7 +99,7 @@ function tick(before: State, moment: Moment): State {
   return {
     ...state,
     tickedAtMs: nowMs,
-    probedFrom: wasPaused ? null : state.probedFrom,
+    surveyedFrom: wasPaused ? null : state.surveyedFrom,
     strandedAtMs: isStranded ? state.strandedAtMs : nowMs,
   };
 }
@@ -121,13 +121,13 @@ function extendTenure(state: State, { position: { clusterId }, wallMs }: Placed)
   };
 }
 
-function endProbe(before: State, moment: Moment, sightings: readonly Sighting[]): Step {
+function endSurvey(before: State, moment: Moment, sightings: readonly Sighting[]): Step {
   const { nowMs, position } = moment;
-  const { probedFrom: from, settings } = before;
+  const { surveyedFrom: from, settings } = before;
   const state: State = {
     ...before,
-    probedFrom: null,
-    lastProbe: { atMs: nowMs, machines: sightings.length },
+    surveyedFrom: null,
+    lastSurvey: { atMs: nowMs, machines: sightings.length },
     isListed: sightings.some(
       ({ generation, isUnlisted, isIndirect }) =>
         generation?.processId === settings.processId && !isUnlisted && !isIndirect,
@@ -138,11 +138,11 @@ function endProbe(before: State, moment: Moment, sightings: readonly Sighting[])
     position !== null && position.clusterId === from?.clusterId && position.hasLeader === from.hasLeader;
   if (!isUnchanged || nowMs - before.tickedAtMs >= PAUSED_MS) return { state, effects: [] };
   const placed = { ...moment, position };
-  const learned = learn(state, placed, sightings, nowMs - before.lastProbe.atMs);
+  const learned = learn(state, placed, sightings, nowMs - before.lastSurvey.atMs);
   return conclude(learned, placed, situationOf(learned, placed, sightings));
 }
 
-function learn(state: State, moment: Placed, sightings: readonly Sighting[], sinceProbeMs: number): State {
+function learn(state: State, moment: Placed, sightings: readonly Sighting[], sinceSurveyMs: number): State {
   const { position, nowMs } = moment;
   const { decision, settings } = state;
   const own = reportOf(state, moment);
@@ -157,7 +157,7 @@ function learn(state: State, moment: Placed, sightings: readonly Sighting[], sin
     sightings,
     nowMs,
     memberUrls: position.memberUrls,
-    elapsedMs: isCounted ? sinceProbeMs : 0,
+    elapsedMs: isCounted ? sinceSurveyMs : 0,
     goneAfterMs: settings.goneAfterMs,
     nominee: nomineeOf(state),
   });
@@ -205,7 +205,7 @@ function conclude(before: State, moment: Placed, situation: Situation): Step {
 }
 
 function noteDecision(state: State, decision: Decision, nowMs: number): State {
-  // A rival or a caller may not be listed.
+  // Keep these URLs: DNS may omit a rival cluster or a caller.
   const urls = warningIn(decision) !== null || state.wasCalled ? state.census.urls : [];
   return {
     ...state,

@@ -14,7 +14,7 @@ export class Successors {
   }
 
   /** Forgets the addresses that are no longer listed, since new copies may get them. */
-  noteProbe(sightings: readonly Sighting[], clusterId: string): void {
+  noteSurvey(sightings: readonly Sighting[], clusterId: string): void {
     const joined = sightings.filter(
       ({ url, generation, isUnlisted }) =>
         !isUnlisted && (this.#joined.has(url) || generation?.clusterId === clusterId),

@@ -94,7 +94,7 @@ describe('without a leader', () => {
     ],
     ['own leases expire first', [A, B, C], waits(/expired/), { leasesLeftMs: 1 }],
     ['all must agree', [A, B, standby('c', { nominee: null })], nominates('a')],
-    ['one probe is not enough', [A, B, C], nominates('a'), { lostForMs: 0 }],
+    ['one survey is not enough', [A, B, C], nominates('a'), { lostForMs: 0 }],
     ['it can be turned off', [A, B, C], waits(/recover\(\)/), MANUAL],
     ['a request on any copy allows it', [A, B, standby('c', { isRequested: true })], RECOVERS, MANUAL],
     ['a voter that returns joins the successor', [A, leader('d', SUCCEEDS)], yieldsTo('d'), MANUAL],

@@ -1,4 +1,4 @@
-/** One machine, `a`, through time. It probes after every tick. */
+/** One machine, `a`, through time. It surveys after every tick. */
 import { expect, it } from 'vitest';
 import type { GenerationReport, Sighting } from '../../src/generations/report.js';
 import {
@@ -68,8 +68,8 @@ class Machine {
     for (let passedMs = 0; passedMs < ms; passedMs += TICK_MS) {
       this.nowMs += TICK_MS;
       this.send({ kind: 'tick' });
-      this.send({ kind: 'probe-began' });
-      const [effect] = this.send({ kind: 'probe-ended', sightings: [this.report, ...others].map(sightingOf) });
+      this.send({ kind: 'survey-began' });
+      const [effect] = this.send({ kind: 'survey-ended', sightings: [this.report, ...others].map(sightingOf) });
       if (effect !== undefined) return effect;
     }
     return undefined;
@@ -87,17 +87,17 @@ function serving(): Machine {
   return machine;
 }
 
-it('serves only after a probe that began under its leader, and was not paused', () => {
+it('serves only after a survey that began under its leader, and was not paused', () => {
   const a = new Machine();
   a.position = following('');
-  a.send({ kind: 'probe-began' });
+  a.send({ kind: 'survey-began' });
   a.position = following('a');
-  a.send({ kind: 'probe-ended', sightings: [] });
+  a.send({ kind: 'survey-ended', sightings: [] });
   expect(a.isWithheld).toBe(true);
-  a.send({ kind: 'probe-began' });
+  a.send({ kind: 'survey-began' });
   a.nowMs += 2000;
   a.send({ kind: 'tick' });
-  a.send({ kind: 'probe-ended', sightings: [] });
+  a.send({ kind: 'survey-ended', sightings: [] });
   expect(a.isWithheld).toBe(true);
   a.run(TICK_MS);
   expect(a.isWithheld).toBe(false);

@@ -13,8 +13,8 @@ it('the last voter waits for copies that start, and not for stopped copies or an
 
 it('an address that was unlisted in between belongs to a new copy', () => {
   const successors = new Successors();
-  successors.noteProbe([sightingOf(standby('b'))], 'old');
+  successors.noteSurvey([sightingOf(standby('b'))], 'old');
   expect(successors.among([down('b')], OWN)).toEqual([]);
-  successors.noteProbe([], 'old');
+  successors.noteSurvey([], 'old');
   expect(successors.among([down('b')], OWN)).toEqual([urlOf('b')]);
 });

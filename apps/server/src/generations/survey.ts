@@ -10,7 +10,7 @@ import { GENERATION_HEADER, generationIn, type Sighting } from './report.js';
 const UNLISTED_TIMEOUT_MS = 1000;
 const HURRIED_LOOKUP_MS = 2000;
 
-interface ProbeOptions {
+interface SurveyOptions {
   /** Asked even if the names do not list them. */
   readonly knownUrls: readonly string[];
   /** Whether to ask the members that the answers name, too. */
@@ -20,7 +20,7 @@ interface ProbeOptions {
 }
 
 /** Never rejects. */
-export async function probe(dial: Dial, config: Config, options: ProbeOptions): Promise<Sighting[]> {
+export async function surveyCopies(dial: Dial, config: Config, options: SurveyOptions): Promise<Sighting[]> {
   const deps = dnsSourceDeps(dial);
   const lookUp = (url: string) =>
     withTimeout(deps.lookUp(url), options.isHurried ? HURRIED_LOOKUP_MS : undefined, () => {
