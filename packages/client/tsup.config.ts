@@ -9,7 +9,7 @@ const EVENTS_LICENCE = new URL('node_modules/events/LICENSE', import.meta.url);
 const EVENTS_NOTICE = `/*! This file contains the library events:\n\n${readFileSync(EVENTS_LICENCE)}*/`;
 
 export default defineConfig([
-  { ...BOTH, entry: ['src/index.ts'], dts: true },
+  { ...BOTH, entry: ['src/index.ts'], dts: { compilerOptions: { noCheck: true } } },
   {
     ...BOTH,
     entry: ['src/browser.ts'],
