@@ -2,6 +2,7 @@
 // UNDERSTUDY_TIER picks one of `TIERS`; without it everything runs but `*.long.test.ts`.
 import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig, mergeConfig, type ViteUserConfig } from 'vitest/config';
+import { plainExports } from './tools/npm-scripts/src/plain-exports.js';
 import { SLOW_FILES } from './tools/npm-scripts/src/slow-files.js';
 import { SoonestFailure } from './tools/npm-scripts/src/soonest-failure.js';
 
@@ -44,6 +45,7 @@ export const DEFAULT_WORKERS = 2;
 /** The configuration for the tests below `folder`, which may be a pattern. */
 export function configOf(folder: string): ViteUserConfig {
   return defineConfig({
+    plugins: [plainExports],
     resolve: { conditions: ['@understudy/source'] },
     ssr: { resolve: { conditions: ['@understudy/source'] } },
     test: {

@@ -30,7 +30,7 @@ const COMMANDS = {
   'test:watch': {
     bin: 'vitest',
     args: ['watch', '--project=!e2e', '--tagsFilter=!slow'],
-    env: { UNDERSTUDY_TIER: 'quick' },
+    env: { UNDERSTUDY_TIER: 'quick', TEST_SIZE: 'smallest' },
   },
   'test:mutation': { module: 'tools/npm-scripts/mutation.ts', env: { UNDERSTUDY_TIER: 'mutation' } },
   build: { build: 'build' },

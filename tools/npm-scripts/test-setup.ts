@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { failPendingExpectations, testSeed } from '@understudy/testbed';
 import fc from 'fast-check';
 import { afterEach } from 'vitest';
+import './src/worker-setup.js';
 
 fc.configureGlobal({ seed: testSeed() });
 

@@ -16,6 +16,8 @@ export interface ReportedError {
 export interface FileReport extends Counts {
   readonly path: string;
   readonly project: string;
+  /** With its imports and hooks. */
+  readonly durationMs: number;
   /** For each skipped test: its file, suites and title, and its note in brackets if it has one. */
   readonly skips: readonly string[];
   /** Failed tests, suites with a failed hook, and the file itself if it did not load. Each counts in `failed`. */
@@ -54,9 +56,11 @@ export default class RunReporter implements Reporter {
     }));
     const notRun = [...children.allTests('skipped'), ...children.allTests('pending')];
     const skips = notRun.filter(({ tags }) => !(this.#defersSlowTests && tags.includes('slow'))).map(describeSkip);
+    const { collectDuration, duration } = module.diagnostic();
     return {
       path: module.moduleId,
       project: module.project.name,
+      durationMs: Math.round(collectDuration + duration),
       passed: [...children.allTests('passed')].length,
       failed: failures.length,
       skipped: skips.length,

@@ -44,8 +44,8 @@ const UNIT_AND_E2E = [
 ];
 const QUICK = [
   ...CHECKS,
-  { ...withoutWarnings(vitest('unit tests', 'quick', UNIT, NOT_SLOW, '--maxWorkers=4')), quiet: true },
-  { ...vitest('end-to-end tests', 'quick', E2E, NOT_SLOW, '--maxWorkers=5'), quiet: true },
+  withoutWarnings(quick('unit tests', UNIT, '--maxWorkers=4')),
+  quick('end-to-end tests', E2E, '--maxWorkers=5'),
 ];
 export const CI_STEPS: readonly Step[] = [
   ...CHECKS,
@@ -97,6 +97,10 @@ function selecting(step: Step, args: readonly string[]): Step {
   const setsWorkers = (arg: string): boolean => /^--max-?workers/i.test(arg);
   const defaults = args.some(setsWorkers) ? step.args.filter((arg) => !setsWorkers(arg)) : step.args;
   return { ...step, args: [...defaults, ...args.slice(files.length)], files };
+}
+
+function quick(name: string, ...flags: string[]): Step {
+  return { ...atSize('smallest', vitest(name, 'quick', NOT_SLOW, ...flags)), quiet: true };
 }
 
 function vitest(name: string, tier: string, ...flags: string[]): Step {

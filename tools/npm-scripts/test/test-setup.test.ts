@@ -8,6 +8,12 @@ it("a property test runs with the run's seed", () => {
   expect(fc.check(fc.property(fc.nat(), () => true)).seed).toBe(testSeed());
 });
 
+it('bytes are equal only with the same content and class', () => {
+  expect(Uint8Array.of(0, 1, 2).subarray(1)).toEqual(Uint8Array.of(1, 2));
+  expect(Uint8Array.of(1, 3)).not.toEqual(Uint8Array.of(1, 2));
+  expect(Buffer.of(1, 2)).not.toStrictEqual(Uint8Array.of(1, 2));
+});
+
 it('random choices depend only on TEST_SEED', () => {
   const draw = (seed: string): number[] => {
     vi.stubEnv('TEST_SEED', seed);
