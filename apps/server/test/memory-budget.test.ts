@@ -128,7 +128,7 @@ describe('an answer that would not fit', () => {
     expect(mvcc.stats().readers).toBe(0);
   });
 
-  it('is not made of the keys of a lease', () => {
+  it('is refused if it lists the keys of a large lease', () => {
     expect(() => roomOf(mvcc, limit).demandForKeysOf(7n)).not.toThrow();
     expect(() => roomOf(mvcc, { ...limit, heapBytes: MIB / 2 }).demandForKeysOf(7n)).toThrow(refused);
   });

@@ -30,10 +30,11 @@ describe('leases', () => {
   it('a key goes with its lease, and stays as long as the lease is kept alive', async () => {
     await begin(...SHORT_LEASES);
     const grant = async (): Promise<string> => {
-      const { body } = await jsonCall(lone.clientUrl, '/v3/lease/grant', { TTL: '1' });
+      const { body } = await jsonCall(lone.clientUrl, '/v3/lease/grant', { TTL: '3' });
       return body['ID'] as string;
     };
-    const [ends, kept] = [await grant(), await grant()];
+    // The kept lease is the older one, so it would end first.
+    const [kept, ends] = [await grant(), await grant()];
     for (const [key, lease] of [
       ['ends', ends],
       ['kept', kept],

@@ -20,12 +20,16 @@ it('a restore is not published in a directory that has come into use meanwhile',
   expect(await filesIn(path)).toEqual({ 'standby.json': '' });
 });
 
-it.each(['', 'absent'])('a server may start only once a restore to the directory "%s" is over', async (name) => {
-  const path = join(await directoryWith({}), name);
-  const restore = await holdRestore(path);
-  await expect(refuseRunningRestore(path).finally(restore.kill)).rejects.toThrow(`a restore to ${path} is running`);
-  await expect(refuseRunningRestore(path)).resolves.toBeUndefined();
-});
+it.each(['', 'absent'])(
+  'a server may start only once a restore to the directory "%s" is over',
+  { tags: ['slow'] },
+  async (name) => {
+    const path = join(await directoryWith({}), name);
+    const restore = await holdRestore(path);
+    await expect(refuseRunningRestore(path).finally(restore.kill)).rejects.toThrow(`a restore to ${path} is running`);
+    await expect(refuseRunningRestore(path)).resolves.toBeUndefined();
+  },
+);
 
 it('a directory that cannot be listed is not treated as absent', async () => {
   const path = join(await directoryWith({}), 'loop');

@@ -51,7 +51,9 @@ it('checks the flags before it reads the file', async () => {
   expect(await readdir(directory)).toEqual([]);
 });
 
-it('does not disturb another running restore, and deletes its leftovers after it was killed', async () => {
+it('does not disturb another running restore, and deletes its leftovers after it was killed', {
+  tags: ['slow'],
+}, async () => {
   const other = await holdRestore(join(directory, 'x'));
   const [place] = await readdir(directory);
   await mkdir(join(directory, 'x.restoring-notes'));

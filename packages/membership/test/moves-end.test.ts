@@ -1,3 +1,4 @@
+import { sized } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import { type Inspection, type MemberView, plan, trackMember, zoneTolerance } from '../src/index.js';
 import { type Cluster, executeAction, with_ } from './model/carry-out.js';
@@ -26,19 +27,24 @@ const inZones = (zones: Iterable<string>) => [...zones].map((zone) => ({ zone })
 const fatalZones = ({ view }: Cluster): number => zoneTolerance(view).filter((row) => !row.survivesLoss).length;
 
 describe.each(['learners', 'standbys'])('moves between zones to %s', (spares) => {
-  it.each([3, 4, 5])('terminate in every cluster of %i voters, with the same size and no removal', (size) => {
-    for (const rest of lists(['a', 'b', 'c'], size + 1)) {
-      const zones = ['a', ...rest];
-      const start = clusterOf(inZones(zones), size, spares);
-      const { cluster, sizes, actions } = comeToRest(start);
-      expect(new Set(sizes)).toEqual(new Set([size]));
-      expect(actions.filter(({ type }) => type === 'remove')).toEqual([]);
-      const safePlaces = zones.filter((zone, at) => 2 * zones.slice(0, at + 1).filter((z) => z === zone).length < size);
-      expect(fatalZones(cluster), zones.join('')).toBeLessThanOrEqual(
-        safePlaces.length >= size ? 0 : fatalZones(start),
-      );
-    }
-  });
+  it.each(sized({ smallest: [3], full: [3, 4, 5] }))(
+    'terminate in every cluster of %i voters, with the same size and no removal',
+    (size) => {
+      for (const rest of lists(['a', 'b', 'c'], size + 1)) {
+        const zones = ['a', ...rest];
+        const start = clusterOf(inZones(zones), size, spares);
+        const { cluster, sizes, actions } = comeToRest(start);
+        expect(new Set(sizes)).toEqual(new Set([size]));
+        expect(actions.filter(({ type }) => type === 'remove')).toEqual([]);
+        const safePlaces = zones.filter(
+          (zone, at) => 2 * zones.slice(0, at + 1).filter((z) => z === zone).length < size,
+        );
+        expect(fatalZones(cluster), zones.join('')).toBeLessThanOrEqual(
+          safePlaces.length >= size ? 0 : fatalZones(start),
+        );
+      }
+    },
+  );
 
   it('replace a voter that has no zone, and never promote a machine that has none', () => {
     const after = (zones: string[]) =>
@@ -101,7 +107,7 @@ describe('a zone that fails and returns', () => {
 
 describe.each(['heapBytes', 'diskBytes'])('a voter with too few %s', (field) => {
   const stateSize = { bytes: MIB, heapBytes: MIB, totalBytes: MIB };
-  const sized = (mib: number): { inspection: Inspection } => {
+  const withCapacity = (mib: number): { inspection: Inspection } => {
     const limits = { quotaBytes: 8192 * MIB, maxRequestBytes: MIB, maxTxnOps: 128, [field]: mib * MIB };
     const settings = { heartbeatIntervalMs: 100, electionTimeoutMs: 1000, tokenScheme: '' };
     const profile = {
@@ -117,23 +123,23 @@ describe.each(['heapBytes', 'diskBytes'])('a voter with too few %s', (field) => 
   const way = (machines: Partial<MemberView>[]) => comeToRest(with_(clusterOf(machines, 3, 'learners'), { stateSize }));
 
   it('gives up leadership and vote to a fit machine, and stays a learner', () => {
-    expect(way([10, 100, 100, 10, 100].map(sized)).actions).toMatchObject([
+    expect(way([10, 100, 100, 10, 100].map(withCapacity)).actions).toMatchObject([
       { type: 'transfer-leadership' },
       { type: 'swap', demoteId: 1, promoteId: 11 },
     ]);
   });
 
   it('causes a standby to be reserved only if that standby is known to have more capacity', () => {
-    const members = [100, 100, 10].map((mib, at) => voter(at + 1, sized(mib)));
-    const standbys = [standby(7), standby(8, sized(10)), standby(9, sized(100))];
+    const members = [100, 100, 10].map((mib, at) => voter(at + 1, withCapacity(mib)));
+    const standbys = [standby(7), standby(8, withCapacity(10)), standby(9, withCapacity(100))];
     expect(planned(members, THREE, { stateSize, standbys }).does).toEqual(['reserve 9 size 3']);
   });
 
-  it('is not swapped back in to balance zones, for any combination of capacities', () => {
+  it('is not swapped back in to balance zones, for any combination of capacities', { tags: ['slow'] }, () => {
     for (const sizes of lists([70, 80, 100, 200], 4)) {
       for (const zones of ['abca', 'aabc', 'aaab']) {
         const { actions } = way(
-          sizes.map((mib, at) => ({ ...sized(mib), zone: zones.charAt(at), origin: 'operator' })),
+          sizes.map((mib, at) => ({ ...withCapacity(mib), zone: zones.charAt(at), origin: 'operator' })),
         );
         expect(actions.filter(({ type }) => type === 'swap').length).toBeLessThanOrEqual(2);
       }

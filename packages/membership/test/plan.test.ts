@@ -1,3 +1,4 @@
+import { sized } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import type { ClusterView, MemberView, Plan, Policy } from '../src/index.js';
 import { plan } from '../src/index.js';
@@ -101,7 +102,8 @@ describe('plan', () => {
   it('does not change before nextCheckAtMs if only time passes', { tags: 'campaign' }, () => {
     const given = { maxAutoRemovals: 0, learnerStallMs: 1_000_000, failoverAfterMs: 30_000 };
     const early = [];
-    for (const cluster of [...everyCluster(499), ...everyClusterWithLosses(499)]) {
+    const stride = sized({ smallest: 4999, full: 499 });
+    for (const cluster of [...everyCluster(stride), ...everyClusterWithLosses(stride)]) {
       for (const rules of [cluster.policy, { ...cluster.policy, ...given }]) {
         const now = plan(cluster.view, rules, NOW_MS);
         const untilMs = now.nextCheckAtMs ?? NOW_MS + 100_000_000;

@@ -1,3 +1,4 @@
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { KeyCursor } from '../src/key-index/key-cursor.js';
@@ -53,7 +54,7 @@ test('after any insertions, deaths and removals, the tree is ordered and its cou
       expectSame(tree, model, String(Math.min(a, b)).padStart(4, '0'), String(Math.max(a, b)).padStart(4, '0'));
       expectSame(tree, model, '', 'x');
     }),
-    { numRuns: 25 },
+    { numRuns: sized({ smallest: 5, full: 25 }) },
   );
 });
 

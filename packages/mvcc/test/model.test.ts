@@ -1,4 +1,5 @@
 import { MemoryMedium, MemoryStore, StepQueue } from '@understudy/store/testing';
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type KeyValue, Mvcc, type RecordsSum, type Watch } from '../src/index.js';
@@ -305,7 +306,7 @@ test('reads and watches match the model after any writes, compactions, flushes a
       pair.restart();
       pair.settle();
     }),
-    { numRuns: 600 },
+    { numRuns: sized({ smallest: 60, full: 600 }) },
   );
 });
 
@@ -324,6 +325,6 @@ test('the hash does not depend on flushes, restarts or the progress of compactio
       busy.restart();
       expect(busy.hashes()).toEqual(idle.hashes());
     }),
-    { numRuns: 200 },
+    { numRuns: sized({ smallest: 20, full: 200 }) },
   );
 });

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { LongChange, type Mvcc } from '../src/index.js';
@@ -115,5 +116,5 @@ test('watchers get the same events, wherever the clock ends a step', { tags: ['c
     let ticks = 0;
     expect(await eventsOf(script, () => ++ticks * tickMs)).toEqual(await eventsOf(script));
   });
-  await fc.assert(property, { numRuns: 40, endOnFailure: true });
+  await fc.assert(property, { numRuns: sized({ smallest: 4, full: 40 }), endOnFailure: true });
 });

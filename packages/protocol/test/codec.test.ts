@@ -1,4 +1,6 @@
 // The generated codecs against protobufjs' dynamic ones, for every message, with random content.
+
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
@@ -21,7 +23,7 @@ describe.each(messageTypes.map((type) => [type.typeName, type] as const))('%s', 
         expect(type.decode(encoded)).toEqual(ours);
         expect(type.sizeOf(ours as object)).toBe(encoded.length);
       }),
-      { numRuns: 25 },
+      { numRuns: sized({ smallest: 5, full: 25 }) },
     );
   });
 
@@ -32,7 +34,7 @@ describe.each(messageTypes.map((type) => [type.typeName, type] as const))('%s', 
         expect(fromJson(type, toJson(type, message), { unknownFields: 'refuse' })).toEqual(message);
         expect(parseJson(type, stringifyJson(type, message))).toEqual(message);
       }),
-      { numRuns: 10 },
+      { numRuns: sized({ smallest: 2, full: 10 }) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -231,7 +232,7 @@ describe('reading a frame', () => {
           expect(error).toBeInstanceOf(ProtocolError);
         }
       }),
-      { numRuns: 20_000 },
+      { numRuns: sized({ smallest: 2_000, full: 20_000 }) },
     );
   });
 });

@@ -1,4 +1,6 @@
 // Numbers at the edge of what JavaScript holds, and bytes that no encoder makes.
+
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -190,7 +192,7 @@ describe('decoding', () => {
       fc.property(fc.constantFrom(...messageTypes), fc.uint8Array({ maxLength: 200 }), (type, input) => {
         expect(codeOf(() => type.decode(input))).toBeTypeOf('string');
       }),
-      { numRuns: 10_000 },
+      { numRuns: sized({ smallest: 1_000, full: 10_000 }) },
     );
   });
 
@@ -208,7 +210,7 @@ describe('decoding', () => {
           expect(codeOf(() => TxnRequest.decode(damaged))).toBeTypeOf('string');
         },
       ),
-      { numRuns: 10_000 },
+      { numRuns: sized({ smallest: 1_000, full: 10_000 }) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { type ConfChange, ConfChangeTransition, ConfChangeType } from '@understudy/raft-core';
+import { sized } from '@understudy/testbed';
 import { describe, expect, test } from 'vitest';
 import { type Outcome, VirtualCluster } from '../src/testing/index.js';
 
@@ -101,28 +102,31 @@ function run(seed: number) {
 }
 
 describe('whatever happens', () => {
-  test.each(Array.from({ length: 25 }, (_, i) => i + 1))('seed %i: outcomes are true, and members agree', (seed) => {
-    const { cluster, leader, last, writes, reads } = run(seed);
-    expect(last.error).toBeNull();
-    const final = leader?.machine.list ?? [];
-    const places = new Map(final.map((text, place) => [text, place]));
-    // Nothing twice.
-    expect(places.size).toBe(final.length);
-    for (const { text, outcome } of writes) {
-      const place = places.get(text);
-      if (outcome.value !== undefined) expect([text, place]).toEqual([text, outcome.value - 1]);
-      if (outcome.error?.outcome === 'not-applied') expect([text, place]).toEqual([text, undefined]);
-    }
-    // A read point holds everything that was acknowledged, anywhere, before the read began.
-    for (const { acknowledged, seen } of reads) if (seen !== null) expect(seen).toBeGreaterThanOrEqual(acknowledged);
-    const { voters, learners } = leader?.core.confState ?? { voters: [], learners: [] };
-    for (const id of [...voters, ...learners]) expect(cluster.member(id).machine.list).toEqual(final);
-    for (const member of cluster.members.values()) {
-      expect(member.failure).toBeNull();
-      expect(final.slice(0, member.machine.list.length)).toEqual(member.machine.list);
-      expect(member.core.status()).toMatchObject({ pendingProposals: 0, pendingReads: 0 });
-    }
-    expect(writes.filter(({ outcome }) => outcome.value !== undefined).length).toBeGreaterThan(50);
-    expect(reads.filter(({ seen }) => seen !== null).length).toBeGreaterThan(5);
-  });
+  test.each(Array.from({ length: sized({ smallest: 5, full: 25 }) }, (_, i) => i + 1))(
+    'seed %i: outcomes are true, and members agree',
+    (seed) => {
+      const { cluster, leader, last, writes, reads } = run(seed);
+      expect(last.error).toBeNull();
+      const final = leader?.machine.list ?? [];
+      const places = new Map(final.map((text, place) => [text, place]));
+      // Nothing twice.
+      expect(places.size).toBe(final.length);
+      for (const { text, outcome } of writes) {
+        const place = places.get(text);
+        if (outcome.value !== undefined) expect([text, place]).toEqual([text, outcome.value - 1]);
+        if (outcome.error?.outcome === 'not-applied') expect([text, place]).toEqual([text, undefined]);
+      }
+      // A read point holds everything that was acknowledged, anywhere, before the read began.
+      for (const { acknowledged, seen } of reads) if (seen !== null) expect(seen).toBeGreaterThanOrEqual(acknowledged);
+      const { voters, learners } = leader?.core.confState ?? { voters: [], learners: [] };
+      for (const id of [...voters, ...learners]) expect(cluster.member(id).machine.list).toEqual(final);
+      for (const member of cluster.members.values()) {
+        expect(member.failure).toBeNull();
+        expect(final.slice(0, member.machine.list.length)).toEqual(member.machine.list);
+        expect(member.core.status()).toMatchObject({ pendingProposals: 0, pendingReads: 0 });
+      }
+      expect(writes.filter(({ outcome }) => outcome.value !== undefined).length).toBeGreaterThan(50);
+      expect(reads.filter(({ seen }) => seen !== null).length).toBeGreaterThan(5);
+    },
+  );
 });

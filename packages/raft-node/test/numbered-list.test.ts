@@ -1,3 +1,4 @@
+import { strictEqual } from 'node:assert';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
@@ -18,7 +19,7 @@ test('numbers stay the same while the list is cut, also with an item that outliv
   const list = new NumberedList<{ number: number }>();
   const waiting = new Set<number>();
   for (let number = 1; number <= 20_000; number++) {
-    expect(list.next).toBe(number);
+    strictEqual(list.next, number);
     list.push({ number });
     waiting.add(number);
     // Number 5,000 stays until 15,000; the others for 10 steps.
@@ -27,8 +28,8 @@ test('numbers stay the same while the list is cut, also with an item that outliv
       list.delete(ended);
       waiting.delete(ended);
     }
-    expect(list.get(number)?.number).toBe(number);
-    expect(list.size).toBe(waiting.size);
+    strictEqual(list.get(number)?.number, number);
+    strictEqual(list.size, waiting.size);
   }
   expect(list.values().map(({ number }) => number)).toEqual([...waiting]);
 });

@@ -18,6 +18,8 @@ let client: WebSocket;
 /** The handler of each stream. */
 let openHandler: (sink: StreamSink) => Partial<StreamHandler>;
 
+const MAX_FRAME_BYTES = 2 * 1024 * 1024;
+
 async function connect(way: Way): Promise<void> {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   said.length = 0;
@@ -48,13 +50,16 @@ function openWatch(
   messages: { message(payload: Uint8Array): void; end(error?: RpcError): void },
   manualCredit = false,
 ): ReturnType<ClientSession['openStream']> {
-  const session = new ClientSession({
-    transport: {
-      send: (frame) => client.send(frame),
-      schedule: (flush) => void setImmediate(flush),
-      fail: (error) => client.emit('error', error),
+  const session = new ClientSession(
+    {
+      transport: {
+        send: (frame) => client.send(frame),
+        schedule: (flush) => void setImmediate(flush),
+        fail: (error) => client.emit('error', error),
+      },
     },
-  });
+    { maxFrameBytes: MAX_FRAME_BYTES },
+  );
   client.on('message', (frame: Buffer) => session.receive(frame));
   return session.openStream(WatchService.methods.watch, { ...messages, manualCredit });
 }
@@ -66,7 +71,7 @@ describe.each(WAYS)('at a %s port, the handler of a native stream', (way) => {
     ['it ends the stream', (sink) => sink.end()],
     ['it fails', (sink) => sink.end(new Error('for a reason'))],
     ['it throws', () => expect.fail('this throws')],
-    ['its message is too large for the client', (sink) => sink.send({ cancelReason: 'x'.repeat(65 * 1024 * 1024) })],
+    ['its message is too large for the client', (sink) => sink.send({ cancelReason: 'x'.repeat(MAX_FRAME_BYTES) })],
   ];
   it.each(ends)('is closed once when %s', async (_what, end) => {
     let closed = 0;
@@ -80,7 +85,7 @@ describe.each(WAYS)('at a %s port, the handler of a native stream', (way) => {
     expect(closed).toBe(1);
   });
 
-  it('gets a limited number of messages while its client takes no answers', async () => {
+  it('gets a limited number of messages while its client takes no answers', { tags: ['slow'] }, async () => {
     let received = 0;
     openHandler = (sink) => ({
       onMessage: () => {

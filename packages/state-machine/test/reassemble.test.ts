@@ -2,6 +2,7 @@ import { DeleteRangeRequest, PutRequest } from '@understudy/protocol';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { compareBytes, type StoreRecord } from '@understudy/store';
 import { MemoryDisk, readRange } from '@understudy/store/testing';
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { openStateDatabase, type StateDatabase } from '../src/database/state-database.js';
@@ -87,7 +88,7 @@ test('three states that are damaged in disjoint places give each other back, at 
       expect(states.map(text)).toContainEqual(await reassembled(sources[0] as RecordSource, sources.slice(1), index));
     },
   );
-  await fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: sized({ smallest: 6, full: 60 }) });
 });
 
 test('a truncated and overwritten value file is completed from a peer', async () => {

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { cp, readdir, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AlarmType } from '@understudy/mvcc';
 import { CompactionRequest, LeaseGrantRequest } from '@understudy/protocol';
 import { StoreError, type StoreWrite } from '@understudy/store';
+import { copyLiveDirectory } from '@understudy/testbed';
 import { describe, expect, it, vi } from 'vitest';
 import { commands } from '../src/commands/table.js';
 import { writeBatch } from '../src/store/store-calls.js';
@@ -78,7 +79,7 @@ describe('a rebuild', () => {
     vi.spyOn(own.directory, 'markCurrentDamaged').mockImplementationOnce(async () => {
       durableIndex = own.state.durable.index;
       await crashed.state.close();
-      await cp(own.root, crashed.root, { recursive: true });
+      copyLiveDirectory(own.root, crashed.root);
     });
     for (; own.directory.current === before; rounds++) {
       await own.fill(100 * (rounds % 30), 100 * (rounds % 30) + 100);

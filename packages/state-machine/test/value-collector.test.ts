@@ -65,7 +65,7 @@ it('frees a file that does not fit into the free space, while reads overlap', as
   expect(disk.files.usedBytes).toBeLessThan(LIVE.length * VALUE_BYTES + 1000);
 });
 
-it('loses nothing in a power cut after any write, and finishes after the restart', async () => {
+it('loses nothing in a power cut after any write, and finishes after the restart', { tags: ['slow'] }, async () => {
   let writes = 0;
   let isRecording = false;
   const images = new Map<string, MemoryFiles>();

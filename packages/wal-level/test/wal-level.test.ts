@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { sized } from '@understudy/testbed';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { WalLevel } from '../src/index.js';
@@ -158,7 +159,7 @@ describe.each(HOMES)('a log in %s', (home) => {
           await close(log);
         }
       }),
-      { numRuns: 12 },
+      { numRuns: sized({ smallest: 2, full: 12 }) },
     );
   });
 });

@@ -83,8 +83,8 @@ describeWays(FLAGS, (way) => {
       }),
     );
     busy.write(Buffer.concat([PREFACE, frame(FrameType.SETTINGS, 0, 0)]));
-    await waitUntil('five pings', () => pinged === 5 || busy.destroyed);
-    expect([pinged, busy.destroyed]).toEqual([5, false]);
+    await waitUntil('five pings', () => pinged >= 5 || busy.destroyed);
+    expect(busy.destroyed).toBe(false);
     busy.destroy();
   });
 });

@@ -185,7 +185,7 @@ describeWays(['--max-request-bytes=100000', '--grpc-keepalive-min-time=1h'], (wa
       },
     );
 
-    it('may come a thousand at a time', async () => {
+    it('may come a thousand at a time', { tags: ['slow'] }, async () => {
       const answers = await Promise.all(
         Array.from({ length: 1000 }, (_, index) => unaryCall(session, put, putRequest(`many/${index}`))),
       );
@@ -193,7 +193,7 @@ describeWays(['--max-request-bytes=100000', '--grpc-keepalive-min-time=1h'], (wa
     });
   });
 
-  describe('answers that a client asks for and does not read', () => {
+  describe('answers that a client asks for and does not read', { tags: ['slow'] }, () => {
     it('hold twice 64 MiB of memory at most, however many were asked for at once: the rest is refused', async () => {
       const value = 'v'.repeat(99_000);
       for (let index = 0; index < 4; index += 1) await unaryCall(session, put, putRequest(`unread/${index}`, value));
@@ -351,7 +351,9 @@ describeWays(['--max-request-bytes=100000', '--grpc-keepalive-min-time=1h'], (wa
       await waitUntil('the connection is closed', async () => session.destroyed);
     });
 
-    it('whose client measures the line while a long answer comes, a ping each round trip, goes on', async () => {
+    it('whose client measures the line while a long answer comes, a ping each round trip, goes on', {
+      tags: ['slow'],
+    }, async () => {
       const value = 'v'.repeat(99_000);
       await Promise.all(
         Array.from({ length: 50 }, (_, index) => unaryCall(session, put, putRequest(`long/${index}`, value))),

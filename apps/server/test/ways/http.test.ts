@@ -30,7 +30,8 @@ describeWays(['--cors=https://app.example', '--metrics=extensive'], (way) => {
       const body = JSON.stringify({ key: base64('pipelined') });
       const post = `POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
       socket.write(post.repeat(20));
-      await waitUntil('twenty answers', () => received().match(/"raft_term"/g)?.length === 20);
+      await waitUntil('twenty answers', () => received().match(/"raft_term"|"error"/g)?.length === 20);
+      expect(received()).not.toContain('"error"');
       socket.end();
       await closed;
     });
@@ -139,7 +140,7 @@ describeWays(['--cors=https://app.example', '--metrics=extensive'], (way) => {
   }
 
   it('a WebSocket frame of garbage, or one over the limit, closes only its connection', async () => {
-    for (const frame of [Buffer.from([0xff, 1, 2, 3]), Buffer.alloc(64 * 1024 * 1024)]) {
+    for (const frame of [Buffer.from([0xff, 1, 2, 3]), Buffer.alloc(9 * 1024 * 1024)]) {
       const socket = way.webSocket('/', ['understudy.v1'], { perMessageDeflate: false });
       const closed = new Promise<number>((resolve) => socket.once('close', resolve));
       socket.on('error', () => undefined);
