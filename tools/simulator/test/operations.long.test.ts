@@ -10,13 +10,14 @@ const COVERED = [
   'copies made independent',
 ];
 
-const SEEDS = sized({ smallest: 25, full: 250 });
+/** It takes 47 seeds until a cluster of each kind of bootstrap is renumbered. */
+const SEEDS = sized({ smallest: 50, full: 250 });
 const MIN_OF_EACH_KIND = sized({ smallest: 1, full: 100 });
 
 test('no guard does harm in ordinary operations', { timeout: 3_600_000 }, async () => {
   const { violations, tally } = await campaignRuns('operations', { maxSeeds: SEEDS, threads: 2 });
   expect(violations).toEqual([]);
   expect(tally.counted.get('operations')).toBeGreaterThanOrEqual(sized({ smallest: 50, full: 1_000 }));
-  expect(COVERED.filter((what) => (tally.counted.get(what) ?? 0) < sized({ smallest: 0, full: 5 }))).toEqual([]);
+  expect(COVERED.filter((what) => (tally.counted.get(what) ?? 0) < sized({ smallest: 1, full: 5 }))).toEqual([]);
   expect(FAULTS.filter((fault) => (tally.faults.get(fault) ?? 0) < MIN_OF_EACH_KIND)).toEqual([]);
 });
