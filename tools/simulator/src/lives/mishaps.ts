@@ -1,3 +1,4 @@
+/** Carries out the faults of machines, drives and network, and ends them when their time is over. */
 import type { AnyFleet } from '../machines/base-fleet.js';
 import type { BaseMachine } from '../machines/base-machine.js';
 import type { LineEnd } from '../machines/net/line.js';
