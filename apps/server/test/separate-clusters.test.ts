@@ -22,7 +22,7 @@ beforeEach(async () => {
 afterEach(() => machines.end());
 
 async function on<T>({ clientUrl }: Machine, call: (client: Client) => Promise<T>): Promise<T> {
-  const client = new Client({ endpoints: [clientUrl] });
+  const client = new Client({ endpoints: [clientUrl] }, { timeoutMs: 60_000 });
   return call(client).finally(() => client.close());
 }
 

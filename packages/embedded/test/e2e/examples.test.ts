@@ -1,7 +1,7 @@
 // The printed examples, each as one of three copies. Only their addresses are replaced.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '@understudy/testbed';
+import { freePorts, waitUntil } from '@understudy/testbed';
 import { it } from 'vitest';
 import { type Cluster, type JoinOptions, join } from '../../src/index.js';
 import { recordingLogger } from './observations.js';
@@ -35,7 +35,7 @@ it.concurrent.for(['../../README.md', '../../../../README.md'])(
     onTestFinished(async () => void (await Promise.all(copies.map((copy) => copy.leave()))));
     const tokens: number[] = [];
     const settle = async (_account: number, { token }: { token: number }): Promise<void> => {
-      if (tokens.push(token) === 1) await killLeader(copies);
+      if (tokens.push(token) === 1) await waitUntil('the leader is among the copies', () => killLeader(copies));
     };
     const start = async (port: number, options: JoinOptions): Promise<Cluster> => {
       if (port !== ports[0]) await sleep(SLOW_START_MS);
