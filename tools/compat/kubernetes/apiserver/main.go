@@ -8,8 +8,10 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -29,6 +31,8 @@ const (
 	restarts = 3
 )
 
+const retryText = "retry"
+
 func main() {
 	os.Setenv("KUBE_INTEGRATION_ETCD_URL", os.Getenv("COMPAT_ENDPOINTS"))
 	server := startFirst()
@@ -46,8 +50,8 @@ func main() {
 				expectLarge(ctx, server)
 			}
 		}},
-		{"creates across a failover", func(ctx context.Context) {
-			createAcrossFailover(ctx, server)
+		{"creates while the leader is killed", func(ctx context.Context) {
+			createWhileLeaderIsKilled(ctx, server)
 		}},
 	})
 	server.stop()
@@ -89,50 +93,34 @@ func list(ctx context.Context, server apiServer, version string) *unstructured.U
 	}
 }
 
-// createAcrossFailover expects that no create fails, that every list has what was created before it was asked for,
-// and that a watch is told each create once.
-func createAcrossFailover(ctx context.Context, server apiServer) {
+// createWhileLeaderIsKilled expects that every list has what was created before it was asked for, and that a watch is
+// told each create once. The kill may interrupt one create of each creator; no other create may fail.
+func createWhileLeaderIsKilled(ctx context.Context, server apiServer) {
 	since := list(ctx, server, "").GetResourceVersion()
 	events := Must(server.objects.Watch(ctx, meta.ListOptions{ResourceVersion: since}))
 	defer events.Stop()
 
-	var created names
-	var failures names
-	stale := make(chan []string)
-	done := make(chan struct{})
-	go func() { stale <- listUntil(ctx, server, &created, done) }()
-	createSmall(ctx, server, 0, creates/3, &created, &failures)
-	// No create is in flight: one on the killed member's connection would fail, since etcd's client does not retry writes.
-	Ask("kill")
-	createSmall(ctx, server, creates/3, creates, &created, &failures)
-	close(done)
-
-	Expect("failed creates", failures.all(), []string{})
-	Expect("objects that were created and not listed then", <-stale, []string(nil))
-	told := sets.New[string]()
-	for told.Len() < creates {
-		select {
-		case event := <-events.ResultChan():
-			object, isObject := event.Object.(*unstructured.Unstructured)
-			if event.Type != watch.Added || !isObject || told.Has(object.GetName()) {
-				panic(fmt.Sprintf("the watch tells %v after %d creates: %v", event.Type, told.Len(), event.Object))
-			}
-			told.Insert(object.GetName())
-		case <-ctx.Done():
-			panic(fmt.Sprintf("the watch told %d of %d creates", told.Len(), creates))
-		}
-	}
-}
-
-// createSmall creates the objects with the numbers from `from` to before `to`, several at a time, and waits for them.
-func createSmall(ctx context.Context, server apiServer, from, to int, created, failures *names) {
+	var created, createdByRetry, failures names
+	var killBegun, killDone atomic.Bool
 	next := make(chan int)
 	var creating sync.WaitGroup
 	for range creators {
 		creating.Go(func() {
+			wasInterrupted := false
 			for i := range next {
 				name := fmt.Sprintf("small-%04d", i)
-				if _, err := create(ctx, server, name, ""); err != nil {
+				_, err := create(ctx, server, name, "")
+				if hasUnknownOutcome(err) && killBegun.Load() && !wasInterrupted {
+					wasInterrupted = true
+					fmt.Fprintf(os.Stderr, "retrying the create of %s: %v\n", name, err)
+					// etcd's client does not retry writes. The retry shows whether the first attempt was applied.
+					if _, err = create(ctx, server, name, retryText); err == nil {
+						createdByRetry.add(name)
+					} else if apierrors.IsAlreadyExists(err) {
+						err = nil
+					}
+				}
+				if err != nil {
 					failures.add(err.Error())
 				} else {
 					created.add(name)
@@ -140,11 +128,51 @@ func createSmall(ctx context.Context, server apiServer, from, to int, created, f
 			}
 		})
 	}
-	for i := from; i < to; i++ {
+	stale := make(chan []string)
+	done := make(chan struct{})
+	go func() { stale <- listUntil(ctx, server, &created, done) }()
+	for i := 0; i < creates || !killDone.Load(); i++ {
+		if i == creates/3 {
+			killBegun.Store(true)
+			go func() {
+				Ask("kill")
+				killDone.Store(true)
+			}()
+		}
 		next <- i
 	}
 	close(next)
 	creating.Wait()
+	close(done)
+
+	Expect("failed creates", failures.all(), []string{})
+	Expect("objects that were created and not listed then", <-stale, []string(nil))
+	expectEachOnce(ctx, events, len(created.all()), sets.New(createdByRetry.all()...))
+}
+
+// hasUnknownOutcome is true for a failure of the storage, such as a broken connection, and false for a refusal.
+func hasUnknownOutcome(err error) bool {
+	status, isStatus := err.(apierrors.APIStatus)
+	return isStatus && status.Status().Code >= 500
+}
+
+// expectEachOnce expects one event for each object, with the text of the attempt that created it.
+func expectEachOnce(ctx context.Context, events watch.Interface, count int, createdByRetry sets.Set[string]) {
+	told := sets.New[string]()
+	for told.Len() < count {
+		select {
+		case event := <-events.ResultChan():
+			object, isObject := event.Object.(*unstructured.Unstructured)
+			if event.Type != watch.Added || !isObject || told.Has(object.GetName()) {
+				panic(fmt.Sprintf("the watch tells %v after %d creates: %v", event.Type, told.Len(), event.Object))
+			}
+			name := object.GetName()
+			Expect(name+" has the text of a retry", object.Object["text"] == retryText, createdByRetry.Has(name))
+			told.Insert(name)
+		case <-ctx.Done():
+			panic(fmt.Sprintf("the watch told %d of %d creates", told.Len(), count))
+		}
+	}
 }
 
 // listUntil lists again and again, and returns what was missing though it had been created before.

@@ -16,5 +16,5 @@ describeProgram(
     build: [['go', 'build', '-o', program, './apiserver']],
     start: [program],
   },
-  ['20 MB of one resource', 'restarts', 'creates across a failover'],
+  ['20 MB of one resource', 'restarts', 'creates while the leader is killed'],
 );
