@@ -1,8 +1,7 @@
-export type { ReplicaSet } from '@understudy/cluster/internal';
+export type { DataDirectory, ForcedCluster } from '@understudy/cluster/internal/directory';
+export type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 export {
   ConfigError,
-  type DataDirectory,
-  type ForcedCluster,
   findStoppedMember,
   inspectSurvivor,
   type RestoredMember,

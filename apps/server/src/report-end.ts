@@ -1,6 +1,6 @@
 /** The last log line and the exit code of the program. Only an unexpected error is logged with its stack. */
 
-import { MemberRejectedError } from '@understudy/cluster/internal';
+import { MemberRejectedError } from '@understudy/cluster/internal/machine';
 import { ConfigError, DiskFullError } from '@understudy/data-dir';
 import type { ServerEnd } from './running-server.js';
 import type { Logger } from './telemetry/logger.js';

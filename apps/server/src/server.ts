@@ -1,8 +1,10 @@
 /** A running server: the machine of `@understudy/cluster`, with the ports and attachments that outlast its modes. */
 
-import { type Machine, makeDirectory, type ReplicaSet, runMachine } from '@understudy/cluster/internal';
+import { makeDirectory } from '@understudy/cluster/internal/directory';
+import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
+import { type Machine, runMachine } from '@understudy/cluster/internal/machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { Ballast, ConfigError, DiskFullError, explainDiskFull } from '@understudy/data-dir';
-import { formatId } from '@understudy/state-machine';
 import { deferred } from '@understudy/waiting';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';

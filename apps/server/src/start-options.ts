@@ -1,6 +1,6 @@
 /** What a program passes to `startServer`. It does for options what `main.ts` does for flags. */
 
-import type { ReplicaSet } from '@understudy/cluster/internal';
+import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import { ConfigError } from '@understudy/data-dir';
 import type { HttpRoute } from '@understudy/rpc-server';
 import pino from 'pino';

@@ -1,6 +1,6 @@
 /** Starts a server. Its ports are bound first, so that no data is touched if one is in use. */
 
-import type { ReplicaSet } from '@understudy/cluster/internal';
+import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
 import { type Config, completeConfig } from './config/config.js';

@@ -3,14 +3,8 @@
  * pod names; this one is `a` or `db-0` unless the row says otherwise, and its disk is empty.
  */
 
-import {
-  type Answer,
-  type Decision,
-  type DiskState,
-  type MemberPlan,
-  reportsIn,
-  type Wait,
-} from '@understudy/cluster/internal';
+import type { Decision, DiskState, MemberPlan, Wait } from '@understudy/cluster/internal/bootstrap';
+import { type Answer, reportsIn } from '@understudy/cluster/internal/peers';
 import { clusterFromFlags } from '@understudy/data-dir';
 import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';

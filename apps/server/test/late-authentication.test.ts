@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Automation } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal/ladder';
 import type { Caller } from '@understudy/mvcc';
 import {
   AlarmAction,

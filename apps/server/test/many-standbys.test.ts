@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { Registrar } from '@understudy/cluster/internal';
+import { Registrar } from '@understudy/cluster/internal/ladder';
 import { StandbyReport } from '@understudy/protocol';
 import { formatId } from '@understudy/state-machine';
 import { waitUntil } from '@understudy/testbed';

@@ -1,5 +1,5 @@
 import { cp } from 'node:fs/promises';
-import { askCluster } from '@understudy/cluster/internal';
+import { askCluster } from '@understudy/cluster/internal/peers';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { jsonCall } from './json-call.js';
 import { type Machine, Machines } from './machines.js';

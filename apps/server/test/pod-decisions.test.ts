@@ -1,6 +1,6 @@
 /** Whether a pod may be ready, may stop, and may dial a name. The pod is `db-0` of cluster `a`. */
 
-import type { Answer } from '@understudy/cluster/internal';
+import type { Answer } from '@understudy/cluster/internal/peers';
 import { type ClusterReport, newMemberRecord } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
 import { type Network, systemEnvironment } from '../src/environment.js';

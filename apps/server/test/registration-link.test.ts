@@ -1,4 +1,4 @@
-import { linkToLeader } from '@understudy/cluster/internal';
+import { linkToLeader } from '@understudy/cluster/internal/released';
 import { formatId } from '@understudy/state-machine';
 import { freePorts } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:http2';
-import { askCluster, identityIn } from '@understudy/cluster/internal';
+import { askCluster, identityIn } from '@understudy/cluster/internal/peers';
 import { encodeGrpcMessage, KVService, PutRequest, SUBPROTOCOL } from '@understudy/protocol';
 import type { ClusterReport } from '@understudy/state-machine';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import type { LookupFunction } from 'node:net';
-import { askCluster } from '@understudy/cluster/internal';
+import { askCluster } from '@understudy/cluster/internal/peers';
 import { SUBPROTOCOL } from '@understudy/protocol';
 import { ClientPort, forwardingBackend, HostGuard } from '@understudy/rpc-server';
 import { freePorts } from '@understudy/testbed';

@@ -1,7 +1,9 @@
 /** The released `planStart` and `planRestart`. The rules of a first start are in `bootstrap-decision.test.ts`. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { askCluster, type MemberPlan, type StoredIdentity } from '@understudy/cluster/internal';
+import type { MemberPlan } from '@understudy/cluster/internal/bootstrap';
+import { askCluster } from '@understudy/cluster/internal/peers';
+import type { StoredIdentity } from '@understudy/cluster/internal/released';
 import {
   bootstrapClusterId,
   bootstrapMemberId,

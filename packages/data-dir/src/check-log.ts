@@ -1,6 +1,6 @@
 /** Checks the log of a stopped member as its next start would, which takes the state into account. Changes nothing. */
 
-import { partsOf } from '@understudy/cluster/internal';
+import { partsOf } from '@understudy/cluster/internal/directory';
 import { readAppliedEntry } from '@understudy/state-machine/internal';
 import { systemDisk } from '@understudy/store';
 import { type Damage, type InspectLogOptions, inspectLog, type LogReport } from '@understudy/wal-level';

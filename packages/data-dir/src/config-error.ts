@@ -1,4 +1,5 @@
-import { ClusterError, DirectoryError } from '@understudy/cluster/internal';
+import { DirectoryError } from '@understudy/cluster/internal/directory';
+import { ClusterError } from '@understudy/cluster/internal/machine';
 
 interface ConfigErrorOptions extends ErrorOptions {
   readonly code?: string | undefined;

@@ -1,7 +1,12 @@
 /** The server's data directory. `@understudy/cluster` has its layout; here, errors name `--data-dir`. */
 
 import { join } from 'node:path';
-import { type DataDirectory, dataDirectoryOf, finishReplacement, namesIn } from '@understudy/cluster/internal';
+import {
+  type DataDirectory,
+  dataDirectoryOf,
+  finishReplacement,
+  namesIn,
+} from '@understudy/cluster/internal/directory';
 import { type Disk, systemDisk } from '@understudy/store';
 import { ConfigError, throwAsConfigError } from './config-error.js';
 

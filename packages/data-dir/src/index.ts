@@ -1,23 +1,24 @@
-export type { ForcedCluster } from '@understudy/cluster/internal';
 export {
-  canonicalUrl,
-  clearStandbyInfo,
   type DataDirectory,
   dataDirectoryOf,
-  formerMemberIds,
+  type ForcedCluster,
   type KnownMembers,
+  ownerOfArchive,
+  readKnownMembers,
+} from '@understudy/cluster/internal/directory';
+export { canonicalUrl, sameUrls } from '@understudy/cluster/internal/peers';
+export {
+  clearStandbyInfo,
+  formerMemberIds,
   KnownMembersFile,
   knownMembers,
   newStandbyInfo,
-  ownerOfArchive,
-  readKnownMembers,
   readRecoveredClusters,
   type StandbyInfo,
-  sameUrls,
   setMemberAside,
   writeKnownMembers,
   writeStandbyInfo,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/released';
 export { Ballast, DiskFullError, explainDiskFull } from './ballast.js';
 export {
   archiveMember,

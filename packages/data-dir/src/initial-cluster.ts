@@ -1,6 +1,11 @@
 /** The first members of a cluster, from `--initial-cluster`, and their ids. */
-import { sameUrls } from '@understudy/cluster/internal';
-import { bootstrapClusterId, bootstrapMemberId, type MemberRecord, newMemberRecord } from '@understudy/state-machine';
+import { sameUrls } from '@understudy/cluster/internal/peers';
+import {
+  bootstrapClusterId,
+  bootstrapMemberId,
+  type MemberRecord,
+  newMemberRecord,
+} from '@understudy/cluster/internal/tables';
 import { ConfigError } from './config-error.js';
 import { parseInitialCluster } from './peer-urls.js';
 

@@ -2,8 +2,8 @@
  * Opens the log of a directory that has one. Damage to entries that the state contains is compacted. After other damage,
  * the log is opened to recover if there are peers to recover from.
  */
-import { type KnownMembers, openOrRepairLog, partsOf, readKnownMembers } from '@understudy/cluster/internal';
-import type { ClusterReport } from '@understudy/state-machine';
+import { type KnownMembers, openOrRepairLog, partsOf, readKnownMembers } from '@understudy/cluster/internal/directory';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import { readAppliedEntry } from '@understudy/state-machine/internal';
 import { systemDisk } from '@understudy/store';
 import { type WalError, WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';

@@ -11,7 +11,7 @@ import {
   type KnownMembers,
   matchLogAndState,
   refetchLog,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/directory';
 import type { MvccOptions } from '@understudy/mvcc';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';

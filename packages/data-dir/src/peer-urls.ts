@@ -1,5 +1,5 @@
 /** Parses lists of URLs and `--initial-cluster`, in etcd's format. */
-import { canonicalUrl } from '@understudy/cluster/internal';
+import { canonicalUrl } from '@understudy/cluster/internal/peers';
 import { ConfigError } from './config-error.js';
 
 /** What a flag takes beside http(s)://host:port. */

@@ -1,7 +1,8 @@
 /** Gives a machine that is about to found a cluster alone the state of a snapshot, instead of an empty one. */
 
-import { createMember, type DataDirectory } from '@understudy/cluster/internal';
-import { type Inheritance, type MemberRecord, randomId } from '@understudy/state-machine';
+import { createMember, type DataDirectory } from '@understudy/cluster/internal/directory';
+import { type MemberRecord, randomId } from '@understudy/cluster/internal/tables';
+import type { Inheritance } from '@understudy/state-machine';
 import { throwAsConfigError } from './config-error.js';
 import { buildMember } from './restore-snapshot.js';
 

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { type DataDirectory, dataDirectoryOf, isUnused } from '@understudy/cluster/internal';
+import { type DataDirectory, dataDirectoryOf, isUnused } from '@understudy/cluster/internal/directory';
 import { lockLevel } from '@understudy/store';
 import { finishTree, renameDurably } from '@understudy/store/internal';
 import { ConfigError, throwAsConfigError } from './config-error.js';

@@ -6,18 +6,11 @@
  */
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { DataDirectory } from '@understudy/cluster/internal';
+import type { DataDirectory } from '@understudy/cluster/internal/directory';
+import { bootstrapClusterId, formatId, type MemberRecord, randomId } from '@understudy/cluster/internal/tables';
 import type { SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
-import {
-  bootstrapClusterId,
-  formatId,
-  type Inheritance,
-  type MemberRecord,
-  randomId,
-  restoreState,
-  StateDirectory,
-} from '@understudy/state-machine';
+import { type Inheritance, restoreState, StateDirectory } from '@understudy/state-machine';
 import { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
 import {

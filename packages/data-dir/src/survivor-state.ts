@@ -3,7 +3,7 @@
  * rebuilt from the log or reassembled, which loses nothing. Only a salvage accepts a loss.
  */
 import { basename, join } from 'node:path';
-import { batchesAfter, type DataDirectory } from '@understudy/cluster/internal';
+import { batchesAfter, type DataDirectory } from '@understudy/cluster/internal/directory';
 import { EntryType, type SnapshotMeta } from '@understudy/raft-core';
 import { isProposal, proposalView } from '@understudy/raft-node/internal';
 import {

@@ -8,14 +8,14 @@ import {
   type DataDirectory,
   dataDirectoryOf,
   type ForcedCluster,
-  formatId,
   hasMemberData,
   listArchives,
   ownerOfArchive,
   partsOf,
   recoverMember,
   rehearseRecovery,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/directory';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { RaftNode, type Transport } from '@understudy/raft-node';
 import type { Losses } from '@understudy/state-machine';
 import { readAppliedEntry } from '@understudy/state-machine/internal';

@@ -1,6 +1,6 @@
 /** A kept LevelDB log may hold the last copy of records that the opened state lacks. */
 
-import { dataDirectoryOf } from '@understudy/cluster/internal';
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 import { StateDirectory } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
 import { expect, it } from 'vitest';

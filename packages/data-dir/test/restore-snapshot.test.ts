@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dataDirectoryOf } from '@understudy/cluster/internal';
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { clusterFromFlags, DEFAULT_CLUSTER_TOKEN, namedMembers } from '../src/initial-cluster.js';

@@ -3,7 +3,7 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { readRecoveredClusters } from '@understudy/cluster/internal';
+import { readRecoveredClusters } from '@understudy/cluster/internal/released';
 import {
   ConfChangeTransition,
   ConfChangeType,

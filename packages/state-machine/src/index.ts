@@ -1,34 +1,38 @@
-export type { StandbyCommand, StandbyRecord, StandbyReportRecord } from '@understudy/cluster/internal';
 export {
-  bootstrapClusterId,
-  bootstrapMemberId,
-  type ClusterReport,
   type ConfChangeContext,
-  clusterReport,
   decodeConfChangeContext,
   encodeConfChangeContext,
   encodeLadderCommand,
   encodeMemberRecord,
-  formatId,
-  hasLeft,
   type Incarnation,
-  isLearner,
   type KnownMembership,
-  type LadderOutcome,
   type LeaveMark,
   type MemberPromotion,
-  type MemberRecord,
-  MemberTable,
   type MemberTriggers,
-  type MemberView,
   newerIncarnation,
-  newMemberRecord,
-  randomId,
   type SetPolicy,
   type Silence,
+  type StandbyCommand,
   type StandbyOutcome,
+  type StandbyReportRecord,
+} from '@understudy/cluster/internal/released';
+export {
+  bootstrapClusterId,
+  bootstrapMemberId,
+  type ClusterReport,
+  clusterReport,
+  formatId,
+  hasLeft,
+  isLearner,
+  type LadderOutcome,
+  type MemberRecord,
+  MemberTable,
+  type MemberView,
+  newMemberRecord,
+  randomId,
+  type StandbyRecord,
   StandbyTable,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/tables';
 export { readText, renameDurably, writeDurably } from '@understudy/store/internal';
 export type { AlarmsChanged } from './commands/alarms.js';
 export { type ApplyResult, applyCommand } from './commands/apply.js';

@@ -4,7 +4,7 @@
  * synced batch. One flush or install runs at a time.
  */
 import { EventEmitter } from 'node:events';
-import { applyChange, type MemberTable, refuseChange, type StandbyTable } from '@understudy/cluster/internal';
+import { applyChange, type MemberTable, refuseChange, type StandbyTable } from '@understudy/cluster/internal/tables';
 import { isDamagedRecord, LongChange, type Mvcc, type MvccOptions, type UnreadCheck } from '@understudy/mvcc';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import {

@@ -1,4 +1,4 @@
-import { applyChange } from '@understudy/cluster/internal';
+import { applyChange } from '@understudy/cluster/internal/tables';
 import { ConfChangeTransition, ConfChangeType, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { expect, it } from 'vitest';
 import {

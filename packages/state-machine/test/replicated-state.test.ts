@@ -6,11 +6,11 @@ import {
   encodeConfChangeContext,
   encodeLadderCommand,
   encodeMemberRecord,
-  newMemberRecord,
   type SetDrain,
   type SetPolicy,
   type SetSilences,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/released';
+import { newMemberRecord } from '@understudy/cluster/internal/tables';
 import { PutRequest, RangeRequest } from '@understudy/protocol';
 import { ConfChangeTransition, ConfChangeType, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';

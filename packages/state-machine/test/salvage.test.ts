@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { truncate } from 'node:fs/promises';
-import { newMemberRecord } from '@understudy/cluster/internal';
+import { newMemberRecord } from '@understudy/cluster/internal/tables';
 import { CompareResult, CompareTarget } from '@understudy/mvcc';
 import { Compare, DeleteRangeRequest, PutRequest, TxnRequest } from '@understudy/protocol';
 import { expect, it } from 'vitest';

@@ -90,7 +90,7 @@ function importsOnlyExports(file: string, seen = new Set<string>()): boolean {
   seen.add(file);
   if (!existsSync(file) || file.includes('/e2e/')) return false;
   return [...readFileSync(file, 'utf8').matchAll(IMPORT)].every(([, specifier = '']) => {
-    if (!specifier.startsWith('.')) return !NOT_PROMISED.includes(specifier);
+    if (!specifier.startsWith('.')) return !NOT_PROMISED.some((name) => specifier.startsWith(name));
     return importsOnlyExports(resolve(dirname(file), specifier.replace(/\.js$/, '.ts')), seen);
   });
 }

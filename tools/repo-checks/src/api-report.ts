@@ -25,7 +25,7 @@ export interface ApiEntry {
 type ExportTarget = string | { readonly [condition: string]: ExportTarget };
 
 /**
- * The public entries of a package: each path of its `exports` that leads to code, except `./internal`.
+ * The public entries of a package: each path of its `exports` that leads to code, except the internal ones.
  * @throws Error if such a path has no types
  */
 export function apiEntries(packageFolder: string): ApiEntry[] {
@@ -34,7 +34,7 @@ export function apiEntries(packageFolder: string): ApiEntry[] {
     exports?: Readonly<Record<string, ExportTarget>>;
   };
   return Object.entries(manifest.exports ?? {}).flatMap(([path, target]) => {
-    if (path === './internal' || (typeof target === 'string' && !/\.[cm]?js$/.test(target))) return [];
+    if (path.startsWith('./internal') || (typeof target === 'string' && !/\.[cm]?js$/.test(target))) return [];
     const types = typesOf(target);
     if (types === undefined)
       throw new Error(`the entry ${path} of ${manifest.name} has no types, so it cannot be checked`);

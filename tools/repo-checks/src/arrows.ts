@@ -241,7 +241,6 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'testing',
     ],
     shared: ['environment', 'version'],
-    cyclesIn: ['ladder/api'],
   },
 };
 

@@ -15,6 +15,7 @@ export interface Finding {
   readonly line: number;
   readonly rule:
     | 'arrow'
+    | 'boundary'
     | 'cycle'
     | 'deep-import'
     | 'face'

@@ -3,7 +3,7 @@
  * already has it, so all members agree, and any voter continues where another one has stopped.
  */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import type { AuthState, Caller } from '@understudy/mvcc';
 import { AuthService, AuthUserAddRequest, AuthUserChangePasswordRequest } from '@understudy/protocol';
 import { authChange, commands } from '@understudy/state-machine';

@@ -1,6 +1,6 @@
 /** Authentication: the credentials that every call is checked against, and the service that manages them. */
 
-import type { Tasks } from '@understudy/cluster/internal';
+import type { Tasks } from '@understudy/cluster/internal/machine';
 import { ConfigError } from '@understudy/data-dir';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';

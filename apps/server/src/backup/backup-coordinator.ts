@@ -3,8 +3,9 @@
  * makes them. All of this is in memory. A new leader learns it from the next reports.
  */
 
+import { formatId, isLearner, randomId } from '@understudy/cluster/internal/tables';
 import { type BackupReportRequest, BackupStatus } from '@understudy/protocol';
-import { commands, formatId, isLearner, randomId, versionsOf } from '@understudy/state-machine';
+import { commands, versionsOf } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Member } from '../member/member.js';
 import type { BackupProgress } from './backup-progress.js';

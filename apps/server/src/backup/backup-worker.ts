@@ -7,7 +7,7 @@ import {
   type BackupTask,
   type ObjectStore,
 } from '@understudy/backup';
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import {
   type BackupNowRequest,
   type BackupNowResponse,

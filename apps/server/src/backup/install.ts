@@ -1,6 +1,7 @@
 /** The backups of a member: the calls about them, their metrics, and the work if it has `--backup-url`. */
 import { openStore } from '@understudy/backup';
 import { NEXT_TIMELINE } from '@understudy/backup/internal';
+import { formatId } from '@understudy/cluster/internal/tables';
 import {
   type BackupNowRequest,
   type BackupNowResponse,
@@ -9,7 +10,7 @@ import {
   type BackupStatus,
 } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
-import { commands, formatId } from '@understudy/state-machine';
+import { commands } from '@understudy/state-machine';
 import type { FeatureContext } from '../dispatch/feature.js';
 import type { Member } from '../member/member.js';
 import { type Row, Scraped } from '../telemetry/scraped.js';

@@ -1,7 +1,8 @@
 /** A member as the source of backups. */
 import type { BackupLedger, BackupSource } from '@understudy/backup';
+import { formatId, randomId } from '@understudy/cluster/internal/tables';
 import { writeSnapshot } from '@understudy/mvcc';
-import { commands, formatId, randomId } from '@understudy/state-machine';
+import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { isClosed } from '../member/migration-status.js';
 import type { Lag } from './lag.js';

@@ -1,7 +1,8 @@
 /** Runs `decide` at a start: probes as often as it asks for. */
 import { setTimeout } from 'node:timers/promises';
-import type { Decision, Dial, DiskState } from '@understudy/cluster/internal';
-import { formatId, randomId } from '@understudy/state-machine';
+import type { Decision, DiskState } from '@understudy/cluster/internal/bootstrap';
+import type { Dial } from '@understudy/cluster/internal/peers';
+import { formatId, randomId } from '@understudy/cluster/internal/tables';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../config/config.js';
 import type { Logger } from '../telemetry/logger.js';

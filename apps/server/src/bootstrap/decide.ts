@@ -13,11 +13,11 @@ import {
   followCluster,
   joinOrStandBy,
   remainStandby,
-  reportsIn,
   waitFor,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/bootstrap';
+import { reportsIn } from '@understudy/cluster/internal/peers';
+import { type ClusterReport, formatId } from '@understudy/cluster/internal/tables';
 import { ConfigError, refuseOtherPlace } from '@understudy/data-dir';
-import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { type Answers, type DecisionOptions, refuseFlag } from './decision.js';
 import { bootstrapOptions, joinAsAdded, startAsInitialMember } from './initial-cluster.js';

@@ -1,6 +1,6 @@
 /** What the server adds to the inputs and the outcomes of the bootstrap decision. */
 
-import type { Decision, ProbeResult } from '@understudy/cluster/internal';
+import type { Decision, ProbeResult } from '@understudy/cluster/internal/bootstrap';
 import { ConfigError } from '@understudy/data-dir';
 import type { Config } from '../config/config.js';
 import type { RecordReading } from '../kubernetes/cluster-record.js';

@@ -5,12 +5,18 @@ import {
   type Decision,
   type MemberPlan,
   ownEntries,
-  parseId,
   planJoin,
   refuseIfTwoClusters,
-} from '@understudy/cluster/internal';
-import { clusterFromFlags, sameUrls } from '@understudy/data-dir';
-import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
+} from '@understudy/cluster/internal/bootstrap';
+import { sameUrls } from '@understudy/cluster/internal/peers';
+import {
+  type ClusterReport,
+  formatId,
+  type MemberRecord,
+  type MemberView,
+  parseId,
+} from '@understudy/cluster/internal/tables';
+import { clusterFromFlags } from '@understudy/data-dir';
 import { ADVICE } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 import { type Answers, type DecisionOptions, refuse, refuseFlag } from './decision.js';

@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import {
-  type Answer,
   type MemberPlan,
   machinesAt,
   planBootstrap,
@@ -10,7 +9,8 @@ import {
   waitFor,
   waitForAll,
   waitForBootstrapBy,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/bootstrap';
+import type { Answer } from '@understudy/cluster/internal/peers';
 import { INITIAL_VOTERS } from '../config/bootstrap-flags.js';
 import { podUrls, type StatefulSetConfig } from '../config/pod-options.js';
 import { NOT_READ } from '../kubernetes/cluster-record.js';

@@ -1,5 +1,6 @@
 /** Asks the machines that the flags lead to. Decides nothing. */
-import { type Answer, type Dial, type DiskState, probeMachines, reportsIn, survey } from '@understudy/cluster/internal';
+import { type DiskState, probeMachines } from '@understudy/cluster/internal/bootstrap';
+import { type Answer, type Dial, reportsIn, survey } from '@understudy/cluster/internal/peers';
 import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';

@@ -7,10 +7,10 @@ import {
   type Decision,
   followCluster,
   type MemberPlan,
-  reportsToFollow,
   type Wait,
   waitFor,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/bootstrap';
+import { reportsToFollow } from '@understudy/cluster/internal/peers';
 import type { Config } from '../config/config.js';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import { deleteCommand, NOT_READ, type RecordReading, recordName } from '../kubernetes/cluster-record.js';

@@ -3,8 +3,9 @@
  * it, the next start at which no other member answers would serve an empty store under the cluster's id.
  */
 import { join } from 'node:path';
-import { ConfigError, dataDirectoryOf } from '@understudy/data-dir';
-import { formatId } from '@understudy/state-machine';
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
+import { formatId } from '@understudy/cluster/internal/tables';
+import { ConfigError } from '@understudy/data-dir';
 import { readText, writeDurably } from '@understudy/store/internal';
 import type { Environment } from '../environment.js';
 

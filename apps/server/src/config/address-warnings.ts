@@ -3,7 +3,7 @@
  * make almost any of them right.
  */
 import { isIP, isIPv6 } from 'node:net';
-import { hostOf, isWildcard, withHost } from '@understudy/cluster/internal';
+import { hostOf, isWildcard, withHost } from '@understudy/cluster/internal/peers';
 import { isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
 import { systemNames } from '../net/dns/names.js';
 import type { Config } from './config.js';

@@ -1,5 +1,5 @@
 /** What the messages of `@understudy/cluster` tell an operator to do, with the server's flags and commands. */
-import type { Advice } from '@understudy/cluster/internal';
+import type { Advice } from '@understudy/cluster/internal/machine';
 
 export const ADVICE: Advice = {
   join: 'to let this machine join them, stop it and start it with an empty data directory and --join',

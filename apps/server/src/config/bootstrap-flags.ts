@@ -1,7 +1,7 @@
 /** Whether the machines of `--join` bootstrap a cluster among themselves, without a list of initial members. */
 import { isIP } from 'node:net';
-import { hostOf } from '@understudy/cluster/internal';
-import { ConfigError, canonicalUrl } from '@understudy/data-dir';
+import { canonicalUrl, hostOf } from '@understudy/cluster/internal/peers';
+import { ConfigError } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
 import { conflictError } from './flag-errors.js';
 import type { ServerOptions } from './server-options.js';

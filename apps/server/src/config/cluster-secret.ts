@@ -2,7 +2,7 @@
  * `--cluster-secret-file`: the secrets with which a new machine proves that it belongs to the cluster. Any content is one
  * secret, line breaks included, so a list of secrets needs a header: a line of a PEM file must never count as a secret.
  */
-import { MAX_LISTED_SECRETS } from '@understudy/cluster/internal';
+import { MAX_LISTED_SECRETS } from '@understudy/cluster/internal/peers';
 import { ConfigError } from '@understudy/data-dir';
 import { decodeText, readSecretFile } from '@understudy/text-files';
 

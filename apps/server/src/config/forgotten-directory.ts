@@ -3,7 +3,7 @@
  * machine must not start as an empty one.
  */
 import { resolve } from 'node:path';
-import { isUnused } from '@understudy/cluster/internal';
+import { isUnused } from '@understudy/cluster/internal/directory';
 import { ConfigError } from '@understudy/data-dir';
 import type { Config } from './config.js';
 

@@ -5,7 +5,7 @@
 import type { LookupAddress } from 'node:dns';
 import { isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
-import { withHost } from '@understudy/cluster/internal';
+import { withHost } from '@understudy/cluster/internal/peers';
 import { ConfigError } from '@understudy/data-dir';
 import { systemNames } from '../net/dns/names.js';
 import type { AutoCompaction } from './auto-compaction.js';

@@ -4,7 +4,8 @@
  */
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
-import { ConfigError, canonicalUrl } from '@understudy/data-dir';
+import { canonicalUrl } from '@understudy/cluster/internal/peers';
+import { ConfigError } from '@understudy/data-dir';
 import { withTimeout } from '@understudy/waiting';
 import { systemNames } from '../net/dns/names.js';
 import type { ServerOptions } from './server-options.js';

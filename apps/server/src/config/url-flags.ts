@@ -1,6 +1,6 @@
 /** The URLs that a server listens on, and those that it advertises to the cluster. */
 
-import { isWildcard, withHost } from '@understudy/cluster/internal';
+import { isWildcard, withHost } from '@understudy/cluster/internal/peers';
 import { ConfigError, type ExtraUrls, parseUrls } from '@understudy/data-dir';
 import { isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';

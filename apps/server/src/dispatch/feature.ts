@@ -3,7 +3,7 @@
  * uses another's handler looks it up at each call.
  */
 
-import type { Tasks } from '@understudy/cluster/internal';
+import type { Tasks } from '@understudy/cluster/internal/machine';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { AuthDeps } from '../auth/auth-service.js';
 import type { Environment } from '../environment.js';

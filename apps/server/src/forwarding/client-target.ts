@@ -1,5 +1,5 @@
 /** The members to which a standby sends its clients. */
-import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import type { ClusterReport, MemberView } from '@understudy/cluster/internal/tables';
 
 /**
  * Client URLs in the order in which they are to be tried, one per voter, the leader's first. The others are for a leader

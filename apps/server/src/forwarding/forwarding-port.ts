@@ -5,7 +5,9 @@
  */
 
 import type { EventEmitter } from 'node:events';
-import type { Dial, StandbyLoop } from '@understudy/cluster/internal';
+import type { StandbyLoop } from '@understudy/cluster/internal/machine';
+import type { Dial } from '@understudy/cluster/internal/peers';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import {
   answerProbe,
   type ClientBackend,
@@ -15,7 +17,6 @@ import {
   type HttpRoutes,
   type ProbeSource,
 } from '@understudy/rpc-server';
-import type { ClusterReport } from '@understudy/state-machine';
 import { withTimeout } from '@understudy/waiting';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';

@@ -4,8 +4,10 @@
  */
 
 import { setTimeout } from 'node:timers/promises';
-import { type Find, relationTo, searchCluster } from '@understudy/cluster/internal';
-import { readKnownMembers } from '@understudy/data-dir';
+import { readKnownMembers } from '@understudy/cluster/internal/directory';
+import { type Find, searchCluster } from '@understudy/cluster/internal/machine';
+import { relationTo } from '@understudy/cluster/internal/peers';
+import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/cluster/internal/tables';
 import {
   type HealthCheckResponse,
   HealthService,
@@ -16,7 +18,6 @@ import {
   ServingStatus,
 } from '@understudy/protocol';
 import type { Call, RpcTarget } from '@understudy/rpc-server';
-import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { CallForwarder } from '../dispatch/dispatcher.js';
 import { isNodeLocal } from '../dispatch/learner-methods.js';

@@ -3,8 +3,8 @@
  * only TLS protects against a machine that lies. Pure.
  */
 
-import { asInitialDirectories, type Identity, whyUnexpected } from '@understudy/cluster/internal';
-import { type ClusterReport, formatId, type MemberView } from '@understudy/state-machine';
+import { asInitialDirectories, type Identity, whyUnexpected } from '@understudy/cluster/internal/peers';
+import { type ClusterReport, formatId, type MemberView } from '@understudy/cluster/internal/tables';
 import type { OpenMember } from '../member/open/open-member.js';
 
 /** The JSON of the header. */

@@ -1,7 +1,7 @@
 /** Verifies each connection on which calls are to be forwarded, and each target of a redirect. */
 
-import type { Dial } from '@understudy/cluster/internal';
-import type { ClusterReport } from '@understudy/state-machine';
+import type { Dial } from '@understudy/cluster/internal/peers';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import type { Logger } from '../telemetry/logger.js';
 import { askPeerPort } from './compat/peer-port-identity.js';
 import { decodeIdentity, findMismatch } from './member-identity.js';

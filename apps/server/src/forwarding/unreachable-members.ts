@@ -4,7 +4,7 @@
  */
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
-import type { Dial } from '@understudy/cluster/internal';
+import type { Dial } from '@understudy/cluster/internal/peers';
 import { dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
 
 /** How long a former leader has to show that it is still there. */

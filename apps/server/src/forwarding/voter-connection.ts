@@ -3,7 +3,7 @@
  * caller's token, and is marked as forwarded, so the voter does not take this machine's certificate for the caller's.
  */
 
-import type { Dial } from '@understudy/cluster/internal';
+import type { Dial } from '@understudy/cluster/internal/peers';
 import type { ClientStream, MethodDescriptor } from '@understudy/protocol';
 import {
   type Call,

@@ -1,5 +1,5 @@
 /** Serve, wait, yield to another cluster, or start a new generation? Decided after each survey. Pure. */
-import { reportsIn } from '@understudy/cluster/internal';
+import { reportsIn } from '@understudy/cluster/internal/peers';
 import { NOT_LISTED, whyUnanswered } from './census.js';
 import { type Decision, type Situation, yieldTo } from './decision.js';
 import { decideWithoutLeader } from './lost-cluster.js';

@@ -1,7 +1,7 @@
 /** The input and the outcomes of `decide`. */
 
-import { bareReport } from '@understudy/cluster/internal';
-import type { ClusterReport } from '@understudy/state-machine';
+import { bareReport } from '@understudy/cluster/internal/peers';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import type { GenerationOptions } from './options.js';
 import type { GenerationReport, ReplacedCluster, Sighting } from './report.js';
 

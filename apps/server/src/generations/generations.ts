@@ -1,9 +1,10 @@
 /** Attaches generations to a server. It turns timers, surveys and modes into events for `step`, and executes the effects. */
 
 import { join } from 'node:path';
-import { type Check, type ClusterChange, type ModeEnd, planBootstrap } from '@understudy/cluster/internal';
+import { planBootstrap } from '@understudy/cluster/internal/bootstrap';
+import type { Check, ClusterChange, ModeEnd } from '@understudy/cluster/internal/machine';
+import { formatId, randomId } from '@understudy/cluster/internal/tables';
 import { ConfigError, recoverSurvivor } from '@understudy/data-dir';
-import { formatId, randomId } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';

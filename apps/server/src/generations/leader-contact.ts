@@ -2,7 +2,7 @@
  * Whether a machine follows a live leader. A member that cannot campaign never forgets a leader that has died or stepped
  * down, so it has to confirm the leader by reads.
  */
-import { hasLeft } from '@understudy/state-machine';
+import { hasLeft } from '@understudy/cluster/internal/tables';
 import type { OpenMember } from '../member/open/open-member.js';
 import type { ClusterMode } from '../modes/attachment.js';
 

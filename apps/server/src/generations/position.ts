@@ -1,5 +1,5 @@
 /** Where a running mode stands in its cluster, as the rules for generations need it. */
-import { formatId } from '@understudy/state-machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { logEndOf } from '../member/log-end.js';
 import type { ClusterMode } from '../modes/attachment.js';
 import type { PeerMode } from '../modes/peer-mode.js';

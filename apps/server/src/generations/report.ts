@@ -1,5 +1,5 @@
 /** What a machine with generations says about itself, in a header of its answer to GET /members. Ids are hexadecimal. */
-import type { Answer } from '@understudy/cluster/internal';
+import type { Answer } from '@understudy/cluster/internal/peers';
 import type { GenerationChange } from './options.js';
 
 export const GENERATION_HEADER = 'understudy-generation';

@@ -1,6 +1,6 @@
 /** Asks every machine that may belong to a cluster: those that the names list, and those that are known otherwise. */
 
-import { type Answer, type Dial, survey } from '@understudy/cluster/internal';
+import { type Answer, type Dial, survey } from '@understudy/cluster/internal/peers';
 import { withTimeout } from '@understudy/waiting';
 import { addressUrl, dnsSourceDeps, lookUpAll, markIfIndirect } from '../bootstrap/sources/dns.js';
 import type { Config } from '../config/config.js';

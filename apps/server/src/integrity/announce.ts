@@ -1,6 +1,6 @@
 /** Writes a log line and a cluster event when corruption is found, wherever that was, and when it is repaired. */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import type { Corruption } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { EventRecorder } from '../status/events/event-recorder.js';

@@ -2,6 +2,8 @@
  * Carries the records of a state from one member to another. Peer calls share a connection with heartbeats, so an answer
  * travels in small parts, one at a time, however large a record is.
  */
+
+import { randomId } from '@understudy/cluster/internal/tables';
 import {
   IntegrityPeerService,
   RpcError,
@@ -10,7 +12,7 @@ import {
   type StateRecordsPart,
   StatusCode,
 } from '@understudy/protocol';
-import { type RecordSource, randomId } from '@understudy/state-machine';
+import type { RecordSource } from '@understudy/state-machine';
 import type { StoreRecord } from '@understudy/store';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 

@@ -1,7 +1,8 @@
 /** The other members as a repair sees them: which of them are healthy, and which states they can read records from. */
 
+import { formatId } from '@understudy/cluster/internal/tables';
 import { MemberReport, ObserverService, ReportRequest } from '@understudy/protocol';
-import { formatId, type RepairPeer } from '@understudy/state-machine';
+import type { RepairPeer } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Member } from '../member/member.js';

@@ -3,7 +3,7 @@
  * for. It reports no fault to the leader: the log is intact, so the member votes as usual and is not replaced.
  */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import { backoffMs } from '@understudy/waiting';
 import { discardSetAside } from './discard-set-aside.js';
 import { nextStep, type Situation, type Step } from './next-step.js';

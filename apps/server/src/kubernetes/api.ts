@@ -3,7 +3,7 @@
  * request, since the kubelet replaces them.
  */
 import { join } from 'node:path';
-import { fetchAnswer } from '@understudy/cluster/internal';
+import { fetchAnswer } from '@understudy/cluster/internal/peers';
 import { readText } from '@understudy/store/internal';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';

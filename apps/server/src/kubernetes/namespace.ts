@@ -4,8 +4,9 @@
  */
 import dns from 'node:dns';
 import type { LookupFunction } from 'node:net';
-import { hostOf, readStandbyInfo } from '@understudy/cluster/internal';
-import { ConfigError, dataDirectoryOf, readKnownMembers } from '@understudy/data-dir';
+import { dataDirectoryOf, readKnownMembers, readStandbyInfo } from '@understudy/cluster/internal/directory';
+import { hostOf } from '@understudy/cluster/internal/peers';
+import { ConfigError } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
 import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';

@@ -1,7 +1,7 @@
 /** A certificate is issued for a namespace and a cluster domain, while a pod takes both from where it runs. */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { hostOf } from '@understudy/cluster/internal';
+import { hostOf } from '@understudy/cluster/internal/peers';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import type { Logger } from '../telemetry/logger.js';
 

@@ -3,9 +3,9 @@
  * a record that applies, none does while another has a leader. Pure.
  */
 
-import { type Answer, relationTo } from '@understudy/cluster/internal';
+import { type Answer, relationTo } from '@understudy/cluster/internal/peers';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import { quorumSize } from '@understudy/membership';
-import type { ClusterReport } from '@understudy/state-machine';
 import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
 import { deleteCommand, type FoundRecord, type RecordReading, recordName } from './cluster-record.js';
 import { clusterIdIn, replicasFor } from './pod-survey.js';

@@ -1,6 +1,6 @@
 /** Asks the other pods of the StatefulSet which cluster they belong to. */
 
-import { type Answer, type Dial, survey } from '@understudy/cluster/internal';
+import { type Answer, type Dial, survey } from '@understudy/cluster/internal/peers';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 
 /** One answer for each of `urls` but this pod's own. Never rejects. */

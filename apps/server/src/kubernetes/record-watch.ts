@@ -3,8 +3,9 @@
  * answer of the API stays in force during an outage, so an outage changes no pod's readiness.
  */
 
-import type { Answer, Check } from '@understudy/cluster/internal';
-import type { ClusterReport } from '@understudy/state-machine';
+import type { Check } from '@understudy/cluster/internal/machine';
+import type { Answer } from '@understudy/cluster/internal/peers';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import { JOINED_PODS, podUrls, type StatefulSetConfig } from '../config/pod-options.js';
 import type { Logger } from '../telemetry/logger.js';
 import { isUpToDate, NOT_READ, type RecordReading, recordName } from './cluster-record.js';

@@ -4,7 +4,7 @@
  * The cluster record has the answer for new pods, and each volume has a copy for a start without the API.
  */
 import { join } from 'node:path';
-import { dataDirectoryOf, ownerOfArchive } from '@understudy/data-dir';
+import { dataDirectoryOf, ownerOfArchive } from '@understudy/cluster/internal/directory';
 import type { Disk } from '@understudy/store';
 import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';

@@ -1,6 +1,7 @@
 /** The ladder: the automation, the registry of standbys, and the services for operators. */
 
-import type { MemberMode, Registrar } from '@understudy/cluster/internal';
+import type { Registrar } from '@understudy/cluster/internal/ladder';
+import type { MemberMode } from '@understudy/cluster/internal/machine';
 import { InspectionPeerService } from '@understudy/protocol';
 import type { FeatureContext } from '../dispatch/feature.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';

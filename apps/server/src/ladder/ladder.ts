@@ -1,6 +1,6 @@
 /** The automation of membership, with what the server adds: inspection, answers to rollouts, and the cluster version. */
 
-import type { Automation } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal/ladder';
 import type { Call } from '@understudy/rpc-server';
 import type { Member } from '../member/member.js';
 import type { Inspector } from './inspection/inspector.js';

@@ -1,6 +1,7 @@
 /** The leader's answers to machines that have just started, and ask whether a rollout may go on. */
 
-import type { Automation, TimeLimit } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal/ladder';
+import type { TimeLimit } from '@understudy/cluster/internal/machine';
 import { type ClusterView, checkRollout } from '@understudy/membership';
 import type { Member } from '../member/member.js';
 import type { Inspector } from './inspection/inspector.js';

@@ -1,6 +1,6 @@
 /** Serves the `Registrar` to standbys over native RPC, on the peer port. There are no users there: see `StandbyTrust`. */
 import { TLSSocket } from 'node:tls';
-import type { Registrar } from '@understudy/cluster/internal';
+import type { Registrar } from '@understudy/cluster/internal/ladder';
 import { StandbyService } from '@understudy/protocol';
 import { closeWith, HostGuard, rawHttpResponse, ServiceTableBuilder, WebSocketRpcServer } from '@understudy/rpc-server';
 import { Access } from '../auth/access.js';

@@ -3,7 +3,7 @@
  * downgrade, so it never happens while a member is unreachable: that member may be downgrading.
  */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import { formatDuration } from '@understudy/membership';
 import { commands, commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from '@understudy/state-machine';
 import { PROTOCOL_MAX } from '@understudy/transport-ws';

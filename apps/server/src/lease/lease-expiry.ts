@@ -4,7 +4,7 @@
  * counts the time since the checkpoints, but only while there is a leader: without one, no holder can renew.
  */
 
-import { repeatWithTime } from '@understudy/cluster/internal';
+import { repeatWithTime } from '@understudy/cluster/internal/machine';
 import { AlarmType } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';

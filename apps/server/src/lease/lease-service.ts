@@ -1,6 +1,6 @@
 /** etcdserverpb.Lease. Leases and their keys are replicated; only the leader knows when a lease expires. */
 import { randomBytes } from 'node:crypto';
-import { Leadership } from '@understudy/cluster/internal';
+import { Leadership } from '@understudy/cluster/internal/machine';
 import type { Mvcc } from '@understudy/mvcc';
 import {
   etcdErrors,

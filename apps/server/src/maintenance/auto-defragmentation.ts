@@ -3,7 +3,7 @@
  * reached their fixed sizes, which may be some 200 MiB however small the state is. With much free space, nothing is done.
  */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import type { Member } from '../member/member.js';
 
 const CHECK_INTERVAL_MS = 250;

@@ -3,9 +3,10 @@
  * checks at an interval, and a member before it serves. Damage on a disk is found by checksums when it is read; this
  * check finds what no member can detect alone: that the same log led to different keys.
  */
+
+import { formatId } from '@understudy/cluster/internal/tables';
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
 import { AlarmType, MaintenanceService } from '@understudy/protocol';
-import { formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Member } from '../member/member.js';

@@ -1,6 +1,7 @@
 /** etcdserverpb.Maintenance: status, alarms, hashes, disk space, moving the leader. Snapshots are in `snapshot-save.ts`. */
 
-import { type Automation, Leadership, ownFault } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal/ladder';
+import { Leadership, ownFault } from '@understudy/cluster/internal/machine';
 import { describeFault } from '@understudy/membership';
 import {
   AlarmAction,

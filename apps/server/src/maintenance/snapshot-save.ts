@@ -2,6 +2,8 @@
  * The stream of Maintenance.Snapshot: the member's state at one moment as a snapshot file of `@understudy/mvcc`, in
  * pieces, as fast as the client takes them.
  */
+
+import { formatId } from '@understudy/cluster/internal/tables';
 import { writeSnapshot } from '@understudy/mvcc';
 import {
   MaintenanceService,
@@ -11,7 +13,6 @@ import {
   StatusCode,
 } from '@understudy/protocol';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
-import { formatId } from '@understudy/state-machine';
 import type { Access } from '../auth/access.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
 import type { Member } from '../member/member.js';

@@ -1,6 +1,5 @@
 /** The versions that each member publishes in its record, and the version of etcd's API that follows from them. */
-import type { ProtocolRange } from '@understudy/cluster/internal';
-import type { MemberRecord } from '@understudy/state-machine';
+import type { MemberRecord, ProtocolRange } from '@understudy/cluster/internal/tables';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
 import { ETCD_API_VERSION, minorVersion } from '../version.js';
 

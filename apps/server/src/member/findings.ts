@@ -1,5 +1,5 @@
 /** What the checks around a member have found. Each part has one writer; the member gets them all when it is created. */
-import type { IdentityStatus } from '@understudy/cluster/internal';
+import type { IdentityStatus } from '@understudy/cluster/internal/machine';
 import type { PodProblem } from '../kubernetes/pod-check.js';
 
 /** What the repair of the state has last found out. */

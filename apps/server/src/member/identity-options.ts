@@ -1,5 +1,5 @@
 /** What the identity checks need to know of the configuration. */
-import type { IdentityOptions } from '@understudy/cluster/internal';
+import type { IdentityOptions } from '@understudy/cluster/internal/machine';
 import { otherUrls } from '../bootstrap/sources/flags.js';
 import { ADVICE } from '../config/advice.js';
 import type { Config } from '../config/config.js';

@@ -2,17 +2,16 @@
  * The parts that all services use: this member's node, its state and its limits, and the header of every answer.
  */
 
+import type { KeptData } from '@understudy/cluster/internal/directory';
+import { ClusterError, type LocalMember, type TimeLimit } from '@understudy/cluster/internal/machine';
 import {
-  ClusterError,
-  type KeptData,
-  type LocalMember,
+  isLearner,
   type MemberRecord,
   type ProtocolRange,
   type TableCommandName,
   type TableOutcome,
   type TableRequest,
-  type TimeLimit,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/tables';
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
 import { AlarmAction, AlarmType, etcdErrors, type ResponseHeader, RpcError, StatusCode } from '@understudy/protocol';
 import type { RaftNode } from '@understudy/raft-node';
@@ -24,7 +23,6 @@ import {
   commands,
   commonVersion,
   encodeEntry,
-  isLearner,
   type Refusal,
   type ReplicatedState,
 } from '@understudy/state-machine';

@@ -3,6 +3,8 @@
  * a small learner or reader must not stop the cluster. Nothing is refused for memory when it is applied, since all members
  * must apply alike.
  */
+
+import { formatId, isLearner } from '@understudy/cluster/internal/tables';
 import type { Memory } from '@understudy/mvcc';
 import {
   AuthService,
@@ -13,7 +15,7 @@ import {
   StatusCode,
   type TxnRequest,
 } from '@understudy/protocol';
-import { commands, formatId, isLearner, type ReplicatedState } from '@understudy/state-machine';
+import { commands, type ReplicatedState } from '@understudy/state-machine';
 import type { Logger } from '../telemetry/logger.js';
 
 const MIB = 1024 * 1024;

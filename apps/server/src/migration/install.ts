@@ -1,7 +1,6 @@
 /** Migration from etcd: its service, and the task that makes `--await-migration` hold for members without the flag. */
 
-import type { Tasks } from '@understudy/cluster/internal';
-import { repeat } from '@understudy/cluster/internal';
+import { repeat, type Tasks } from '@understudy/cluster/internal/machine';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';

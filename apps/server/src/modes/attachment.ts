@@ -1,5 +1,5 @@
 /** How a platform takes part in a server: Kubernetes for a pod, and generations for `@understudy/embedded`. */
-import type { Check, ClusterChange, ModeEnd } from '@understudy/cluster/internal';
+import type { Check, ClusterChange, ModeEnd } from '@understudy/cluster/internal/machine';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
 import type { PodProblem } from '../kubernetes/pod-check.js';

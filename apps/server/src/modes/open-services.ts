@@ -1,6 +1,8 @@
 /** Installs a member's features, and connects them to the two ports. */
 
-import { type MemberMode, type MemberStart, peerFaults, type ReplicaSet } from '@understudy/cluster/internal';
+import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
+import { type MemberMode, type MemberStart, peerFaults } from '@understudy/cluster/internal/machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { DepartureService } from '@understudy/protocol';
 import {
   type ClientBackend,
@@ -9,7 +11,6 @@ import {
   rpcBackend,
   ServiceTableBuilder,
 } from '@understudy/rpc-server';
-import { formatId } from '@understudy/state-machine';
 import { openAuth } from '../auth/install.js';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';

@@ -1,17 +1,18 @@
 /** The server as a member: what its client port and its services do in each phase of `MemberMode`. */
 
 import { setTimeout } from 'node:timers/promises';
+import { RefusedChange } from '@understudy/cluster/internal/ladder';
 import {
   type LeaveAnswer,
   MemberMode,
   MemberRejectedError,
   type MemberStart,
   type ModeEnd,
-  RefusedChange,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { explainDiskFull } from '@understudy/data-dir';
 import { ClusterService, etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
-import { formatId, type ReplicatedState } from '@understudy/state-machine';
+import type { ReplicatedState } from '@understudy/state-machine';
 import { markWiped, wipedText } from '../bootstrap/wiped-mark.js';
 import type { Config } from '../config/config.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';

@@ -1,6 +1,6 @@
 /** The peer port and the client port of a process. They stay bound while it changes its mode. */
 
-import { dataDirectoryOf, readKnownMembers } from '@understudy/data-dir';
+import { dataDirectoryOf, readKnownMembers } from '@understudy/cluster/internal/directory';
 import {
   descriptorReserves,
   type HttpRoute,

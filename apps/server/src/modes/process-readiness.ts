@@ -1,5 +1,5 @@
 /** The readiness of a process, in any mode: the checks of that mode, then its attachments, then the rollout gate. */
-import { unconnectedVoters } from '@understudy/cluster/internal';
+import { unconnectedVoters } from '@understudy/cluster/internal/machine';
 import { firstReason, type ProcessDetectors } from '../status/readiness.js';
 import type { Attachment, ClusterMode } from './attachment.js';
 import type { Ports } from './ports.js';

@@ -4,8 +4,8 @@
  * ready machines only, and the failure of one must not take the others away from them.
  */
 
-import { type Dial, fetchAnswer, memoryInHeaders } from '@understudy/cluster/internal';
-import { type ClusterReport, formatId } from '@understudy/state-machine';
+import { type Dial, fetchAnswer, memoryInHeaders } from '@understudy/cluster/internal/peers';
+import { type ClusterReport, formatId } from '@understudy/cluster/internal/tables';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import { ROLLOUT_PATH } from '../peers/peer-routes.js';
 

@@ -1,6 +1,6 @@
 /** What the server supplies to `runMachine`: its flags and ports, its decision for an empty directory, and its services. */
 
-import type { MachineHost } from '@understudy/cluster/internal';
+import type { MachineHost } from '@understudy/cluster/internal/machine';
 import { decide } from '../bootstrap/decide.js';
 import { decideStart, withNonce } from '../bootstrap/decide-start.js';
 import { createProbe } from '../bootstrap/probe.js';

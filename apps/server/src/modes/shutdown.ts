@@ -1,6 +1,7 @@
 /** How a server shuts down: it waits for load balancers, then leaves its cluster or waits for the quorum if it must. */
 import { setTimeout } from 'node:timers/promises';
-import { type Machine, type ReplicaSet, replicasOf, unconnectedVoters } from '@understudy/cluster/internal';
+import { type ReplicaSet, replicasOf } from '@understudy/cluster/internal/ladder';
+import { type Machine, unconnectedVoters } from '@understudy/cluster/internal/machine';
 import { connectedGroup, quorumSize } from '@understudy/membership';
 import type { Config } from '../config/config.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../ladder/api/departure-service.js';

@@ -1,6 +1,6 @@
 /** The server's services as a standby: it forwards clients to the cluster, and answers probes and inspections. */
 
-import type { StandbyMode as Standby, StandbyLoop } from '@understudy/cluster/internal';
+import type { StandbyMode as Standby, StandbyLoop } from '@understudy/cluster/internal/machine';
 import type { ProbeSource } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';
 import { standbyAnswer } from '../ladder/inspection/answers.js';

@@ -1,7 +1,7 @@
 /** What the host of a URL says about who can reach it. The URLs are canonical; a unix socket has no host. */
 
 import { networkInterfaces } from 'node:os';
-import { hostOf, isWildcard } from '@understudy/cluster/internal';
+import { hostOf, isWildcard } from '@understudy/cluster/internal/peers';
 
 export function isLoopback(url: string): boolean {
   return /^(127\.[\d.]+|::1|(.+\.)?localhost\.?)$/.test(hostOf(url));

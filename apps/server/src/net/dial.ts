@@ -1,6 +1,6 @@
 /** How this machine connects to others. */
 
-import type { Dial } from '@understudy/cluster/internal';
+import type { Dial } from '@understudy/cluster/internal/peers';
 import type { DialTls, ForwardOptions, TlsCertificates } from '@understudy/rpc-server';
 import { systemNames } from './dns/names.js';
 import { locatePeers } from './locate-peers.js';

@@ -1,5 +1,5 @@
 /** Asks a client port for the peer URLs of its cluster. A standby redirects the request to a member. */
-import { type Dial, fetchAnswer } from '@understudy/cluster/internal';
+import { type Dial, fetchAnswer } from '@understudy/cluster/internal/peers';
 import { StandbyService } from '@understudy/protocol';
 
 /** It is answered without authentication. */

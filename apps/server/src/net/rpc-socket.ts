@@ -1,6 +1,6 @@
 /** One connection of native RPC from this machine to a member: a WebSocket, and the session on it. It is dialled once. */
 import type { Socket } from 'node:net';
-import type { Dial } from '@understudy/cluster/internal';
+import type { Dial } from '@understudy/cluster/internal/peers';
 import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
 import { connectVerified, dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
 import { type ClientOptions, WebSocket } from 'ws';

@@ -2,7 +2,7 @@
 
 import type { Server as HttpServer } from 'node:http';
 import type { Server } from 'node:net';
-import { type Dial, type EndpointMember, PeerEndpoint } from '@understudy/cluster/internal';
+import { type Dial, type EndpointMember, PeerEndpoint } from '@understudy/cluster/internal/peers';
 import {
   bindUrls,
   closeWith,

@@ -5,7 +5,8 @@
  */
 
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { MEMBERS_PATH, type PeerEndpoint, parseId } from '@understudy/cluster/internal';
+import { MEMBERS_PATH, type PeerEndpoint } from '@understudy/cluster/internal/peers';
+import { parseId } from '@understudy/cluster/internal/tables';
 import { type InspectRequest, InspectResponse, toJson } from '@understudy/protocol';
 import {
   answerJson,

@@ -1,8 +1,8 @@
 /** Attaches Kubernetes to a server: the scale of its StatefulSet, the cluster record, and the wait for a quorum at a stop. */
 
-import { bareReport } from '@understudy/cluster/internal';
+import { bareReport } from '@understudy/cluster/internal/peers';
+import { type ClusterReport, formatId } from '@understudy/cluster/internal/tables';
 import { failureTolerance } from '@understudy/membership';
-import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import { surveyPods } from '../kubernetes/pod-survey.js';

@@ -1,9 +1,9 @@
 /** Delays the shutdown of a pod for as long as `decideStop` says, and `--leave-timeout` allows. It serves meanwhile. */
 
 import { setTimeout } from 'node:timers/promises';
-import { ownFault, unconnectedVoters } from '@understudy/cluster/internal';
+import { ownFault, unconnectedVoters } from '@understudy/cluster/internal/machine';
+import { hasLeft } from '@understudy/cluster/internal/tables';
 import { formatDuration } from '@understudy/membership';
-import { hasLeft } from '@understudy/state-machine';
 import { withTimeout } from '@understudy/waiting';
 import type { Config } from '../config/config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';

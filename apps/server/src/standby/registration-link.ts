@@ -1,5 +1,6 @@
 /** The server's encoding of the stream between a standby and a member: native RPC, on the peer port. */
-import type { ConnectToMember, Dial } from '@understudy/cluster/internal';
+import type { ConnectToMember } from '@understudy/cluster/internal/machine';
+import type { Dial } from '@understudy/cluster/internal/peers';
 import { StandbyService } from '@understudy/protocol';
 import { RpcSocket } from '../net/rpc-socket.js';
 import { REGISTER_PATH } from '../peers/peer-routes.js';

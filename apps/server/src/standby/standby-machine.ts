@@ -1,6 +1,6 @@
 /** Describes a standby from its flags: what it reports to the leader, and where it looks for its cluster. */
 
-import type { StandbyMachine } from '@understudy/cluster/internal';
+import type { StandbyMachine } from '@understudy/cluster/internal/machine';
 import { secretsIn } from '../config/cluster-secret.js';
 import type { PublicConfig } from '../config/public-config.js';
 

@@ -1,6 +1,6 @@
 /** The standby's own metrics, on --listen-metrics-urls: its client port redirects to the cluster. */
 
-import type { StandbyLoop } from '@understudy/cluster/internal';
+import type { StandbyLoop } from '@understudy/cluster/internal/machine';
 import type { ProbeSource } from '@understudy/rpc-server';
 import { Registry } from 'prom-client';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';

@@ -3,7 +3,7 @@
  * is one frozen object, which the transports encode once. While nobody observes, nothing is asked and nothing is sent.
  */
 import { setTimeout } from 'node:timers/promises';
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
 import { deferred, withTimeout } from '@understudy/waiting';
 import { migrationStatus } from '../member/migration-status.js';

@@ -1,6 +1,6 @@
 /** What /livez, /readyz, /health, gRPC health, /version and /metrics say of a member. */
 
-import { ownFault } from '@understudy/cluster/internal';
+import { ownFault } from '@understudy/cluster/internal/machine';
 import { type ProbeSource, toRpcError } from '@understudy/rpc-server';
 import { clusterVersion } from '../member/cluster-version.js';
 import { DETECTORS } from '../member/health/detectors.js';

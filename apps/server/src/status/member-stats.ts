@@ -1,5 +1,5 @@
 /** The values of /metrics that are read from a running member. */
-import { formatId, isLearner } from '@understudy/state-machine';
+import { formatId, isLearner } from '@understudy/cluster/internal/tables';
 import type { Config } from '../config/config.js';
 import { nameOfAlarm } from '../maintenance/alarm-text.js';
 import { clusterVersion } from '../member/cluster-version.js';

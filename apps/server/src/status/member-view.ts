@@ -3,10 +3,10 @@
  * client finds the voters from a learner, and an operator sees what is left of a cluster.
  */
 
+import { isLearner } from '@understudy/cluster/internal/tables';
 import { type Problem, problemOf } from '@understudy/membership';
 import { LadderMember, LadderService, type MemberViewResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
-import { isLearner } from '@understudy/state-machine';
 import type { Access } from '../auth/access.js';
 import { localProblems } from '../member/health/problems.js';
 import { logEndOf } from '../member/log-end.js';

@@ -1,6 +1,6 @@
 /** understudy.v1.Observer: the stream of the state, the reports of members, what-if, and who the caller is. */
 
-import { Leadership } from '@understudy/cluster/internal';
+import { Leadership } from '@understudy/cluster/internal/machine';
 import {
   ObserverService,
   type PermissionType,

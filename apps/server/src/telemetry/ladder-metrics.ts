@@ -1,5 +1,5 @@
 /** Metrics of the automatic membership: actions, actions held back, alarms, and failures that can be survived. */
-import type { PlanStats } from '@understudy/cluster/internal';
+import type { PlanStats } from '@understudy/cluster/internal/ladder';
 import { Counter, Gauge, Registry } from 'prom-client';
 
 export class LadderMetrics {

@@ -1,5 +1,5 @@
 /** Round trips to peers and snapshots sent to them or received, as metrics with etcd's names. */
-import { formatId } from '@understudy/state-machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import type { EndedSnapshot } from '@understudy/transport-ws';
 import { Counter, Histogram, Registry } from 'prom-client';
 import { doubling } from './doubling.js';

@@ -3,14 +3,9 @@
  * They have no ports and no files, so they are registered as standby-only and never activated.
  */
 
-import {
-  linkToLeader,
-  StandbyLoop,
-  type StandbyMachine,
-  searchCluster,
-  watchVoter,
-} from '@understudy/cluster/internal';
-import { formatId, randomId } from '@understudy/state-machine';
+import { StandbyLoop, type StandbyMachine, searchCluster } from '@understudy/cluster/internal/machine';
+import { linkToLeader, watchVoter } from '@understudy/cluster/internal/released';
+import { formatId, randomId } from '@understudy/cluster/internal/tables';
 import { SYSTEM_DIAL } from '../net/dial.js';
 import { connectByRpc } from '../standby/registration-link.js';
 import type { Logger } from '../telemetry/logger.js';

@@ -1,44 +1,41 @@
 /** For the simulator, which starts whole servers on virtual time, and for tests of single parts. */
 
-export type { MemberPlan, StoredIdentity } from '@understudy/cluster/internal';
+export { type MemberPlan, planJoin } from '@understudy/cluster/internal/bootstrap';
+export { Registrar } from '@understudy/cluster/internal/ladder';
+export { StandbyLoop, type StandbyMachine } from '@understudy/cluster/internal/machine';
 export {
   type Activation,
   acknowledgedTo,
   admit,
+  encodeConfChangeContext,
+  encodeLadderCommand,
   IncarnationHistory,
   type Link,
   type MemberRejection,
   newIncarnation,
+  newStandbyInfo,
   PeerAddresses,
   PublishLoop,
-  planJoin,
-  Registrar,
   RegistrationSession,
   /** @deprecated Use `RegistrationSession`. */
   RegistrationSession as RegistrationTalk,
   type ReportStream,
   rejectionByPeer,
   rejectionByState,
-  StandbyLoop,
-  type StandbyMachine,
-} from '@understudy/cluster/internal';
-export { newStandbyInfo, type StandbyInfo } from '@understudy/data-dir';
+  type StandbyInfo,
+  type StoredIdentity,
+} from '@understudy/cluster/internal/released';
 export {
   type ClusterReport,
   clusterReport,
-  encodeCommand,
-  encodeConfChangeContext,
-  encodeLadderCommand,
   formatId,
   hasLeft,
-  LadderTable,
   type MemberRecord,
   MemberTable,
   newMemberRecord,
-  refuseChange,
   StandbyTable,
-  type Tables,
-} from '@understudy/state-machine';
+} from '@understudy/cluster/internal/tables';
+export { encodeCommand, LadderTable, refuseChange, type Tables } from '@understudy/state-machine';
 export { WsTransport } from '@understudy/transport-ws';
 export { bootstrapFromBackup } from '../bootstrap/sources/backup.js';
 export {

@@ -1,6 +1,6 @@
 /** The specification of `decide` for a running machine. This one is `a`; the voters of cluster `old` are a, b and c. */
 
-import type { Answer } from '@understudy/cluster/internal';
+import type { Answer } from '@understudy/cluster/internal/peers';
 import { describe, expect, it } from 'vitest';
 import { decide } from '../../src/generations/decide.js';
 import type { Situation } from '../../src/generations/decision.js';

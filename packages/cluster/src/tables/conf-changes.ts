@@ -12,7 +12,7 @@ export interface ClusterTables {
   readonly standbys: StandbyTable;
 }
 
-/** The keys of all rows. A host keeps its own records outside this range. */
+/** The range of all rows. A host keeps its own records outside it. */
 export const TABLE_KEYS = { gte: Uint8Array.of(MEMBER_PREFIX), lt: Uint8Array.of(STANDBY_TABLE_END) };
 
 /** The table that loads the row with this key, which must be in `TABLE_KEYS`. */

@@ -6,12 +6,11 @@ import {
   dataDirectoryOf,
   finishReplacement,
   listArchives,
-  lockStandby as lockAsStandby,
   makeDirectory as make,
   readStandbyInfo as readInfo,
-  setMemberAside,
   isUnused as unused,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/directory';
+import { lockStandby as lockAsStandby, setMemberAside } from '@understudy/cluster/internal/released';
 import { type Disk, systemDisk } from '@understudy/store';
 import { throwAsConfigError } from '../config-error.js';
 import { refuseEtcdDirectory } from '../data-directory.js';

@@ -1,20 +1,22 @@
 /** The commands of `@understudy/cluster`, each with the cluster version since which the server has it. */
+import type {
+  ForgetStandbys,
+  PublishOutcome,
+  RegisterStandbys,
+  ReleaseStandby,
+  ReserveStandby,
+  SetDrain,
+  SetLeave,
+  SetPolicy,
+  SetSilences,
+  StandbyOutcome,
+} from '@understudy/cluster/internal/released';
 import {
-  type ForgetStandbys,
   type LadderOutcome,
   type MemberRecord,
-  type PublishOutcome,
-  type RegisterStandbys,
-  type ReleaseStandby,
-  type ReserveStandby,
-  type SetDrain,
-  type SetLeave,
-  type SetPolicy,
-  type SetSilences,
-  type StandbyOutcome,
   type TableCommand,
   tableCommands,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/tables';
 import { type Command, tableCommand } from './command.js';
 
 function since<Request extends object, Result extends object>(

@@ -3,7 +3,7 @@
  * file; the members are new.
  */
 
-import { type MemberRecord, MemberTable } from '@understudy/cluster/internal';
+import { type MemberRecord, MemberTable } from '@understudy/cluster/internal/tables';
 import { raiseRevision, readSnapshot, type SnapshotStatus } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { openLevelStore, type Store, type StoreWrite } from '@understudy/store';

@@ -3,7 +3,7 @@
  * record. Opening a damaged database throws an error that describes the damage; nothing is repaired.
  */
 import { promisify } from 'node:util';
-import { MemberTable, StandbyTable, TABLE_KEYS, tableOf } from '@understudy/cluster/internal';
+import { MemberTable, StandbyTable, TABLE_KEYS, tableOf } from '@understudy/cluster/internal/tables';
 import { Mvcc, type MvccDeps, type MvccOptions, type SavedIndex } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { type Disk, type Store, type StoreRecord, systemDisk } from '@understudy/store';

@@ -9,7 +9,7 @@
  * 5. Members fetch records from each other to repair corruption. The state records where the backups are.
  */
 
-import type { MemberRecord, MemberVersions } from '@understudy/cluster/internal';
+import type { MemberRecord, MemberVersions } from '@understudy/cluster/internal/tables';
 import { CHECKPOINTS_SINCE } from './lease-checkpoints.js';
 
 /** The type is not a literal, so that comparisons with any version compile against every release. */

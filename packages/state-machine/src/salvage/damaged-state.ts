@@ -1,6 +1,6 @@
 /** Reads the records of a state database that cannot be opened. It changes no file. */
 
-import { TABLE_KEYS } from '@understudy/cluster/internal';
+import { TABLE_KEYS } from '@understudy/cluster/internal/tables';
 import { verifyRecord } from '@understudy/mvcc';
 import {
   compareBytes,

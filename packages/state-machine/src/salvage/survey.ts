@@ -1,6 +1,6 @@
 /** The first pass of a salvage: what a damaged state still has, and what is known of the rest. */
 
-import { MemberTable, StandbyTable, tableOf } from '@understudy/cluster/internal';
+import { MemberTable, StandbyTable, tableOf } from '@understudy/cluster/internal/tables';
 import { KvSalvage } from '@understudy/mvcc';
 import { compareBytes, type Disk, type StoreRecord } from '@understudy/store';
 import { APPLIED_KEY, type AppliedRecord, decodeAppliedRecord } from '../database/applied-record.js';

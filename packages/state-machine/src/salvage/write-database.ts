@@ -1,6 +1,6 @@
 /** Writes a new state database from records in any order, and verifies it by opening it. */
 
-import { LADDER_PREFIX } from '@understudy/cluster/internal';
+import { LADDER_PREFIX } from '@understudy/cluster/internal/tables';
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import { openStateDatabase, openStateStore, VALUE_FILES_SINCE } from '../database/state-database.js';
 import type { StateDirectory } from '../database/state-directory.js';

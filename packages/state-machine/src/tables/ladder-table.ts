@@ -7,7 +7,7 @@ import {
   ladderRow,
   ladderRowContent,
   type MemberTable,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/tables';
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import type { BackupsRow } from '../records/backups-row.js';
 import type { MemoryLimit } from '../records/memory-limit.js';

@@ -4,7 +4,7 @@ import {
   type MemberTable,
   refuseChange as refuse,
   type StandbyTable,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/tables';
 import type { ConfChange, ConfState } from '@understudy/raft-core';
 import type { LadderTable } from './ladder-table.js';
 

@@ -1,6 +1,6 @@
 /** Machines that each run a replica of `@understudy/cluster`. They use nothing of it but the public `Replica`. */
 import type { Replica, ReplicaOptions, ReplicaStatus, Role } from '@understudy/cluster';
-import { startReplicaOn } from '@understudy/cluster/internal';
+import { startReplicaOn } from '@understudy/cluster/internal/machine';
 import { BaseFleet } from '../machines/base-fleet.js';
 import { BaseMachine, RESTART_MS } from '../machines/base-machine.js';
 import { environmentOf } from '../machines/virtual-environment.js';

@@ -1,7 +1,7 @@
 /** `--backup-restore`: a machine that is about to bootstrap a cluster takes the state from the newest backup. */
 import { type Archive, BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
 import { listTimelines, recordSeedUse } from '@understudy/backup/internal';
-import type { MemberPlan } from '@understudy/cluster/internal';
+import type { MemberPlan } from '@understudy/cluster/internal/bootstrap';
 import { ConfigError, restoreFounder } from '@understudy/data-dir';
 import type { RestoreSource } from '../../config/backup-config.js';
 import type { Config } from '../../config/config.js';

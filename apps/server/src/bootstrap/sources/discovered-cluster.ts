@@ -3,7 +3,8 @@
  * start depends on either: a member that has data starts although both are gone.
  */
 
-import { type Dial, isUnused } from '@understudy/cluster/internal';
+import { isUnused } from '@understudy/cluster/internal/directory';
+import type { Dial } from '@understudy/cluster/internal/peers';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../../config/config.js';
 import { discoverMembers } from './discovery.js';

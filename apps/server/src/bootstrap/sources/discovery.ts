@@ -3,8 +3,9 @@
  * `/_etcd/registry/TOKEN/`: whoever wants the cluster puts the number of members into `_config/size`, and each member puts
  * `NAME=URL` into `members/ID`. Those that come first make the cluster.
  */
+
+import { bootstrapMemberId, formatId } from '@understudy/cluster/internal/tables';
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
-import { bootstrapMemberId, formatId } from '@understudy/state-machine';
 import type { Config } from '../../config/config.js';
 import type { DiscoveryConfig } from '../../config/discovery-flags.js';
 import { DiscoveryRegistry, type StoredKey } from './discovery-registry.js';

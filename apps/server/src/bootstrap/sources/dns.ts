@@ -15,7 +15,7 @@ import {
   hostOf,
   survey,
   withHost,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/peers';
 import type { Config } from '../../config/config.js';
 import { isLoopback, isOfThisMachine } from '../../net/address-kinds.js';
 

@@ -1,6 +1,6 @@
 /** What the flags say about the other machines, and about the way to bootstrap. Pure. */
 
-import type { DiskState } from '@understudy/cluster/internal';
+import type { DiskState } from '@understudy/cluster/internal/bootstrap';
 import type { Config } from '../../config/config.js';
 import type { StatefulSetConfig } from '../../config/pod-options.js';
 

@@ -4,9 +4,9 @@
  * whose name does not resolve is never left out: machines would bootstrap clusters from different lists.
  */
 
-import { askCluster, type Dial, hostOf } from '@understudy/cluster/internal';
-import { ConfigError, sameUrls } from '@understudy/data-dir';
-import type { ClusterReport } from '@understudy/state-machine';
+import { askCluster, type Dial, hostOf, sameUrls } from '@understudy/cluster/internal/peers';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
+import { ConfigError } from '@understudy/data-dir';
 import { withTimeout } from '@understudy/waiting';
 import type { Config } from '../../config/config.js';
 import { expectedMembers } from '../../config/initial-cluster.js';

@@ -1,6 +1,6 @@
 /** `--statefulset`: asks the other pods. A pod needs Kubernetes' API to bootstrap a cluster, but never to join one. */
 
-import { type Dial, destinationsOf, hostOf, reportsIn, withHost } from '@understudy/cluster/internal';
+import { type Dial, destinationsOf, hostOf, reportsIn, withHost } from '@understudy/cluster/internal/peers';
 import { podUrls, type StatefulSetConfig } from '../../config/pod-options.js';
 import { NOT_READ } from '../../kubernetes/cluster-record.js';
 import { surveyPods } from '../../kubernetes/pod-survey.js';

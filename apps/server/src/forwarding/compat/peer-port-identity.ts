@@ -1,6 +1,6 @@
 /** Earlier releases show no identity to clients. Such a member must confirm on its peer port that it has the address now. */
-import { type Dial, type Identity, identityIn, survey } from '@understudy/cluster/internal';
-import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import { type Dial, type Identity, identityIn, survey } from '@understudy/cluster/internal/peers';
+import type { ClusterReport, MemberView } from '@understudy/cluster/internal/tables';
 import { membersAt } from '../member-identity.js';
 
 export async function askPeerPort(target: URL, own: ClusterReport | null, dial: Dial): Promise<Identity | null> {

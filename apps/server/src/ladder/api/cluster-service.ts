@@ -4,8 +4,10 @@
  * `--new-member=voter` it votes at once, as in etcd.
  */
 import { once } from 'node:events';
-import { type Automation, Leadership, RefusedChange } from '@understudy/cluster/internal';
-import { canonicalUrl } from '@understudy/data-dir';
+import { type Automation, RefusedChange } from '@understudy/cluster/internal/ladder';
+import { Leadership } from '@understudy/cluster/internal/machine';
+import { canonicalUrl } from '@understudy/cluster/internal/peers';
+import { isLearner } from '@understudy/cluster/internal/tables';
 import type { RefusalReason } from '@understudy/membership';
 import {
   ClusterService,
@@ -19,7 +21,6 @@ import {
   type RpcStatus,
 } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
-import { isLearner } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
 

@@ -1,7 +1,7 @@
 /** understudy.v1.Departure: a member hands over its vote and goes. */
 
-import type { Automation } from '@understudy/cluster/internal';
-import { Leadership } from '@understudy/cluster/internal';
+import type { Automation } from '@understudy/cluster/internal/ladder';
+import { Leadership } from '@understudy/cluster/internal/machine';
 import { DepartureService, type LeaveRequest, type LeaveResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';

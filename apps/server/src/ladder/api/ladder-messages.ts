@@ -1,6 +1,7 @@
 /** Converts the planner's data to the messages of `understudy.v1`. */
 
-import type { LoggedDecision } from '@understudy/cluster/internal';
+import type { LoggedDecision } from '@understudy/cluster/internal/ladder';
+import { formatId, type MemberRecord } from '@understudy/cluster/internal/tables';
 import {
   type Action,
   type ClusterView,
@@ -21,7 +22,6 @@ import {
   StandbyEntry,
 } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
-import { formatId, type MemberRecord } from '@understudy/state-machine';
 
 export function memberMessage(view: ClusterView, member: MemberView, record: MemberRecord, hold: string): LadderMember {
   const { track, snapshot, protocol } = member;

@@ -1,6 +1,7 @@
 /** The problems that only a leader sees: those of other members, of standbys, and of the cluster version. */
 
-import { namedMember, type Registrar } from '@understudy/cluster/internal';
+import type { Registrar } from '@understudy/cluster/internal/ladder';
+import { namedMember } from '@understudy/cluster/internal/machine';
 import {
   type ClusterView,
   type Policy,

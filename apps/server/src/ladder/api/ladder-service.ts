@@ -3,7 +3,8 @@
  * etcd's codes and our own texts, which name the reason.
  */
 
-import { Leadership, type NewMember, RefusedChange, type Registrar } from '@understudy/cluster/internal';
+import { type NewMember, RefusedChange, type Registrar } from '@understudy/cluster/internal/ladder';
+import { Leadership } from '@understudy/cluster/internal/machine';
 import {
   type ClusterView,
   failureTolerance,

@@ -1,11 +1,10 @@
 /** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
 
-import type { Registrar } from '@understudy/cluster/internal';
-import { parseId } from '@understudy/cluster/internal';
+import type { Registrar } from '@understudy/cluster/internal/ladder';
+import { formatId, parseId } from '@understudy/cluster/internal/tables';
 import { type ClusterView, type Problem, problemOf, type StandbyView } from '@understudy/membership';
 import { LadderService, RpcError, StandbyService, StatusCode, type StatusResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
-import { formatId } from '@understudy/state-machine';
 import type { Member } from '../../member/member.js';
 import { type AddLadderMethod, standbyMessage } from './ladder-messages.js';
 

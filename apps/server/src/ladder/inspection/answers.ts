@@ -3,11 +3,11 @@
  * a caller cannot aim them at an address.
  */
 import { createHash } from 'node:crypto';
-import { DiskProbe, parseId, unconnectedVoters } from '@understudy/cluster/internal';
+import { DiskProbe, unconnectedVoters } from '@understudy/cluster/internal/machine';
+import { type ClusterReport, formatId, parseId } from '@understudy/cluster/internal/tables';
 import type { Memory } from '@understudy/mvcc';
 import type { InspectedProfile, InspectRequest, InspectResponse } from '@understudy/protocol';
 import type { ClientPort } from '@understudy/rpc-server';
-import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { withTimeout } from '@understudy/waiting';
 import { checkedKeys } from '../../auth/jwt-keys.js';
 import type { Config } from '../../config/config.js';

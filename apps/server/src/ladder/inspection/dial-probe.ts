@@ -1,6 +1,6 @@
 /** Opens a new connection to another machine's peer port, and checks that the expected machine answers there. */
 
-import { type Dial, fetchFrom } from '@understudy/cluster/internal';
+import { type Dial, fetchFrom } from '@understudy/cluster/internal/peers';
 import type { InspectedDial } from '@understudy/protocol';
 
 export type Target = Parameters<typeof fetchFrom>[0];

@@ -4,6 +4,7 @@
  * checks for itself, and a machine that restarts is checked anew.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { formatId } from '@understudy/cluster/internal/tables';
 import {
   type ClusterView,
   type Inspection,
@@ -13,7 +14,6 @@ import {
   type Verdict,
   verdictOf,
 } from '@understudy/membership';
-import { formatId } from '@understudy/state-machine';
 import type { Member } from '../../member/member.js';
 import { Findings } from './findings.js';
 import { probeLinks } from './probe-links.js';

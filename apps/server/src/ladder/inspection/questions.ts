@@ -1,9 +1,9 @@
 /** How the leader asks a machine for its profile, and has it dial others. */
 
-import { fetchFrom, protocolOf } from '@understudy/cluster/internal';
+import { fetchFrom } from '@understudy/cluster/internal/peers';
+import { formatId, protocolOf } from '@understudy/cluster/internal/tables';
 import type { MemberView, StandbyView } from '@understudy/membership';
 import { fromJson, InspectionPeerService, InspectResponse } from '@understudy/protocol';
-import { formatId } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
 import type { PeerPort } from '../../peers/peer-port.js';

@@ -2,10 +2,10 @@
  * Detects the rows of `CONDITIONS` that a member sees in its own state. The dispatcher runs some of these for every call,
  * so those allocate nothing while all is well.
  */
-import { ownFault } from '@understudy/cluster/internal';
+import { ownFault } from '@understudy/cluster/internal/machine';
+import type { MemberRecord } from '@understudy/cluster/internal/tables';
 import { AlarmType, type AuthState } from '@understudy/mvcc';
 import type { ConditionCode } from '@understudy/protocol/internal';
-import type { MemberRecord } from '@understudy/state-machine';
 import type { Member } from '../member.js';
 import { CLOSED_FOR_MIGRATION, isClosed } from '../migration-status.js';
 

@@ -3,7 +3,7 @@
  * before the disk is full. A state with many small values needs more for that than the ballast provides.
  */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import type { Member } from '../member.js';
 
 const CHECK_INTERVAL_MS = 250;

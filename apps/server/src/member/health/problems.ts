@@ -1,6 +1,7 @@
 /** The problems that a member sees without asking another. Metrics and every status start from these. */
 
-import { type KeptData, namedMember, ownFault } from '@understudy/cluster/internal';
+import type { KeptData } from '@understudy/cluster/internal/directory';
+import { namedMember, ownFault } from '@understudy/cluster/internal/machine';
 import { type Problem, problemOf } from '@understudy/membership';
 import { AlarmType } from '@understudy/mvcc';
 import { binaryBytes } from '@understudy/protocol/internal';

@@ -1,15 +1,8 @@
 /** `--force-new-cluster`, before the member opens. It works only once, so that it never removes later members. */
 
-import { isUnused } from '@understudy/cluster/internal';
-import {
-  Ballast,
-  ConfigError,
-  dataDirectoryOf,
-  explainDiskFull,
-  readKnownMembers,
-  recoverSurvivor,
-} from '@understudy/data-dir';
-import { formatId } from '@understudy/state-machine';
+import { dataDirectoryOf, isUnused, readKnownMembers } from '@understudy/cluster/internal/directory';
+import { formatId } from '@understudy/cluster/internal/tables';
+import { Ballast, ConfigError, explainDiskFull, recoverSurvivor } from '@understudy/data-dir';
 import { inspectLog } from '@understudy/wal-level';
 import type { Config } from '../../config/config.js';
 import type { Logger } from '../../telemetry/logger.js';

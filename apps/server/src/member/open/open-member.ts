@@ -1,31 +1,19 @@
 /** The server's storage for one start of a member: how it opens its log and its state, and the limits of its node. */
 
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 import {
   type ClusterMember,
-  findCluster,
   type MemberHost,
   type MemberMode,
   type MemberStart,
   memberReport,
-} from '@understudy/cluster/internal';
-import {
-  Ballast,
-  ConfigError,
-  dataDirectoryOf,
-  explainDiskFull,
-  openExistingLog,
-  openState,
-} from '@understudy/data-dir';
+} from '@understudy/cluster/internal/machine';
+import { findCluster } from '@understudy/cluster/internal/peers';
+import { type ClusterReport, formatId, hasLeft } from '@understudy/cluster/internal/tables';
+import { Ballast, ConfigError, explainDiskFull, openExistingLog, openState } from '@understudy/data-dir';
 import type { RaftNode, RaftNodeOptions } from '@understudy/raft-node';
 import { closeWith, pathOf, rawHttpResponse } from '@understudy/rpc-server';
-import {
-  type ApplyResult,
-  type ClusterReport,
-  formatId,
-  hasLeft,
-  type ReplicatedState,
-  StateDirectory,
-} from '@understudy/state-machine';
+import { type ApplyResult, type ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import type { WalLevel, WalLevelDeps, WalLevelOptions } from '@understudy/wal-level';
 import { bootstrapFromBackup } from '../../bootstrap/sources/backup.js';

@@ -2,7 +2,8 @@
  * `snapshot restore` makes a cluster of one unless it is told the members. If that is done on each machine of a cluster,
  * each would serve its own copy of the keys. So the first start compares the restored member with the flags.
  */
-import { ConfigError, sameUrls } from '@understudy/data-dir';
+import { sameUrls } from '@understudy/cluster/internal/peers';
+import { ConfigError } from '@understudy/data-dir';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
 import { otherUrls } from '../../bootstrap/sources/flags.js';

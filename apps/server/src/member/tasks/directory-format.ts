@@ -1,6 +1,6 @@
 /** Once the cluster has raised its version, each member marks its data directory, so that earlier releases stop at it. */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import type { Member } from '../member.js';
 import type { OpenMember } from '../open/open-member.js';
 

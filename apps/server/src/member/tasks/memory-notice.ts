@@ -3,7 +3,7 @@
  * version is too old for that, this member raises the alarm NOSPACE itself when the others have written too much.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Tasks } from '@understudy/cluster/internal';
+import type { Tasks } from '@understudy/cluster/internal/machine';
 import { AlarmType } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member.js';

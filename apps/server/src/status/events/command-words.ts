@@ -3,7 +3,7 @@
  * password, and nothing about users and roles but who gave the command.
  */
 
-import { nameById } from '@understudy/cluster/internal';
+import { nameById } from '@understudy/cluster/internal/machine';
 import {
   AddedRole,
   AlarmAction,

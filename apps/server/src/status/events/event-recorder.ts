@@ -3,8 +3,9 @@
  * the latest ones wait here. Nothing else is ever written, so an idle cluster gets no entry from this.
  */
 
-import { repeat } from '@understudy/cluster/internal';
-import { commands, type EventRecord, formatId } from '@understudy/state-machine';
+import { repeat } from '@understudy/cluster/internal/machine';
+import { formatId } from '@understudy/cluster/internal/tables';
+import { commands, type EventRecord } from '@understudy/state-machine';
 import type { Member } from '../../member/member.js';
 
 export type NewEvent = Pick<EventRecord, 'kind' | 'type' | 'text'> &

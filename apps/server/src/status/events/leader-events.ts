@@ -4,7 +4,8 @@
  * leader hears from standbys, so each new one reports those that it misses.
  */
 
-import { type LoggedDecision, nameById, ownFault, repeat } from '@understudy/cluster/internal';
+import type { LoggedDecision } from '@understudy/cluster/internal/ladder';
+import { nameById, ownFault, repeat } from '@understudy/cluster/internal/machine';
 import { describeFault, type MemberView, type StandbyView } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { Ladder } from '../../ladder/ladder.js';

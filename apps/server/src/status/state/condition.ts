@@ -1,6 +1,6 @@
 /** Completes a state: all its problems, its condition in a word and in a sentence, and advice without a leader. Pure. */
 
-import { nameOf } from '@understudy/cluster/internal';
+import { nameOf } from '@understudy/cluster/internal/machine';
 import { problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
 import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
 import { clusterHealth, hasSlowDisk, reportedProblems } from '@understudy/protocol/internal';

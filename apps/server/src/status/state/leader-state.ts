@@ -3,7 +3,7 @@
  * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
  */
 
-import { namedMember } from '@understudy/cluster/internal';
+import { namedMember } from '@understudy/cluster/internal/machine';
 import {
   BackupService,
   ClusterState,

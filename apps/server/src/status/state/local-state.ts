@@ -1,9 +1,9 @@
 /** The state of the cluster if no leader answers: the tables of this member, and who answers it. */
 
-import { namedMember } from '@understudy/cluster/internal';
+import { namedMember } from '@understudy/cluster/internal/machine';
+import { isLearner, type MemberRecord, type StandbyRecord } from '@understudy/cluster/internal/tables';
 import { problemOf, quorumSize } from '@understudy/membership';
 import { ClusterState, ClusterStatusResponse, LadderMember, StandbyEntry } from '@understudy/protocol';
-import { isLearner, type MemberRecord, type StandbyRecord } from '@understudy/state-machine';
 import type { Access } from '../../auth/access.js';
 import { policySettings } from '../../ladder/api/ladder-policy.js';
 import type { Ladder } from '../../ladder/ladder.js';

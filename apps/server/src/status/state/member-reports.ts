@@ -2,6 +2,8 @@
  * The reports and samples of all members, as this one has collected them. It asks each member itself, not through the
  * leader, so without a quorum it also knows who is still there.
  */
+
+import { isLearner } from '@understudy/cluster/internal/tables';
 import {
   type MemberReport,
   type MemberSample,
@@ -10,7 +12,6 @@ import {
   type ReportRequest,
   type ReportResponse,
 } from '@understudy/protocol';
-import { isLearner } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
 import { isOfEarlierRelease } from '../compat/earlier-peers.js';

@@ -1,6 +1,6 @@
 /** The last ten minutes of this member: its clients' requests, their durations, and its lag. */
 
-import { repeat } from '@understudy/cluster/internal';
+import { repeat } from '@understudy/cluster/internal/machine';
 import type { MemberSample } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
 

@@ -1,8 +1,8 @@
 /** Applies an action of the planner to a model, with the change that the leader would propose for it. */
 
-import { plannedChange } from '@understudy/cluster/internal';
+import { plannedChange } from '@understudy/cluster/internal/ladder';
+import { formatId } from '@understudy/cluster/internal/tables';
 import type { Action } from '@understudy/membership';
-import { formatId } from '@understudy/state-machine';
 import { type Model, withLeader } from './model.js';
 import { withChange, withPolicy, withTables } from './table-changes.js';
 

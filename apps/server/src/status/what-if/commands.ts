@@ -3,7 +3,7 @@
  * applies the change that is proposed there.
  */
 
-import { type NewMember, operatorChange } from '@understudy/cluster/internal';
+import { type NewMember, operatorChange } from '@understudy/cluster/internal/ladder';
 import {
   type CheckOptions,
   type CheckResult,

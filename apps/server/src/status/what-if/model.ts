@@ -2,6 +2,8 @@
  * A cluster as a value, on which failures, commands and the planner's actions can be tried. Members that answer stay in
  * sync, those that are behind catch up at a known moment, and those that are down stay down. Pure.
  */
+
+import { formatId } from '@understudy/cluster/internal/tables';
 import {
   type ClusterView,
   estimateCatchUpMs,
@@ -12,7 +14,7 @@ import {
 } from '@understudy/membership';
 import { isStarting } from '@understudy/membership/internal';
 import type { ConfState } from '@understudy/raft-core';
-import { formatId, type Tables } from '@understudy/state-machine';
+import type { Tables } from '@understudy/state-machine';
 
 export interface ModelMember extends MemberView {
   /** The key of the machine, which stays the same through all roles. */

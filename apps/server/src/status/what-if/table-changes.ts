@@ -3,11 +3,18 @@
  * Only the machines are modelled: a new member starts at once, and a removed one may register as a standby.
  */
 
-import { applyChange, refuseChange, roleOf } from '@understudy/cluster/internal';
+import { roleOf } from '@understudy/cluster/internal/ladder';
+import {
+  applyChange,
+  formatId,
+  type MemberRecord,
+  refuseChange,
+  type StandbyRecord,
+} from '@understudy/cluster/internal/tables';
 import { MEMBER_DEFAULTS, type Policy, type Reservation, trackMember } from '@understudy/membership';
 import { StatusCode } from '@understudy/protocol';
 import { type ConfChange, isJoint, LEAVE_JOINT, nextConfState } from '@understudy/raft-core';
-import { copyTables, formatId, type MemberRecord, type StandbyRecord, type Tables } from '@understudy/state-machine';
+import { copyTables, type Tables } from '@understudy/state-machine';
 import { refusal } from './machines.js';
 import type { Model, ModelMember, ModelStandby } from './model.js';
 

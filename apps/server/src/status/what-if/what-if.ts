@@ -1,6 +1,6 @@
 /** Answers a what-if on the leader: its present view becomes a model, on which the request is played. Changes nothing. */
 
-import { namedMember } from '@understudy/cluster/internal';
+import { namedMember } from '@understudy/cluster/internal/machine';
 import { formatDuration, verdictOf } from '@understudy/membership';
 import { type WhatIfRequest, WhatIfResponse } from '@understudy/protocol';
 import { holdMessage } from '../../ladder/api/ladder-messages.js';

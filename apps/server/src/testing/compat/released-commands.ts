@@ -1,13 +1,7 @@
 /** Deprecated names for `commands` of `@understudy/state-machine`. */
-import {
-  type AppliedState,
-  commands,
-  decodeEntry,
-  encodeCommand,
-  type LadderOutcome,
-  type StandbyOutcome,
-  type Tables,
-} from '@understudy/state-machine';
+import type { StandbyOutcome } from '@understudy/cluster/internal/released';
+import type { LadderOutcome } from '@understudy/cluster/internal/tables';
+import { type AppliedState, commands, decodeEntry, encodeCommand, type Tables } from '@understudy/state-machine';
 
 /** @deprecated Use `commands.put.kind` and so on, of `@understudy/state-machine`. */
 export const CommandKind = {

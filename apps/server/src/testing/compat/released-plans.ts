@@ -1,14 +1,15 @@
 /** The released entry points to the bootstrap decision. */
 
 import assert from 'node:assert';
+import type { MemberPlan } from '@understudy/cluster/internal/bootstrap';
 import {
   type AskMembers,
-  type MemberPlan,
   planRestart as planFromLog,
+  type StandbyInfo,
   type StartPlan,
   type StoredIdentity,
-} from '@understudy/cluster/internal';
-import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
+} from '@understudy/cluster/internal/released';
+import { ConfigError } from '@understudy/data-dir';
 import { askUntilDecided, type RetryDeps } from '../../bootstrap/decide-start.js';
 import { otherUrls } from '../../bootstrap/sources/flags.js';
 import { completeConfig } from '../../config/config.js';

@@ -1,16 +1,17 @@
 /** Released signatures of functions that the server itself calls with other arguments. */
 
+import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import {
-  applyChange as applyToTables,
   CurrentPolicy,
+  type KnownMembership,
   knownPeers as peersOf,
-  type ReplicaSet,
   type StandbyRegistry,
   startAutomation,
-} from '@understudy/cluster/internal';
+} from '@understudy/cluster/internal/released';
+import { applyChange as applyToTables } from '@understudy/cluster/internal/tables';
 import { type ConfChange, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { PeerAddress } from '@understudy/raft-node';
-import type { KnownMembership, Tables } from '@understudy/state-machine';
+import type { Tables } from '@understudy/state-machine';
 import { type Ladder, ladderOf } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
 import type { LadderMetrics } from '../../telemetry/ladder-metrics.js';

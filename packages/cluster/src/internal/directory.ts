@@ -1,0 +1,24 @@
+/** A data directory: its layout, the repair of its log, and recovery. */
+
+export { hasPeers, openOrRepairLog, refetchLog } from '../directory/damage.js';
+export {
+  type DataDirectory,
+  dataDirectoryOf,
+  finishReplacement,
+  hasMemberData,
+  isUnused,
+  listArchives,
+  makeDirectory,
+  namesIn,
+  ownerOfArchive,
+  partsOf,
+} from '../directory/data-directory.js';
+export type { ForcedCluster } from '../directory/force-new-cluster.js';
+export { type KnownMembers, readKnownMembers } from '../directory/known-members.js';
+export { matchLogAndState } from '../directory/log-and-state.js';
+export { batchesAfter } from '../directory/log-batches.js';
+export { recoverMember, rehearseRecovery } from '../directory/recover-member.js';
+export { createMember } from '../directory/replace-member.js';
+export { readStandbyInfo } from '../directory/standby-info.js';
+export type { KeptData } from '../identity/set-aside-data.js';
+export { DirectoryError } from '../runtime/errors.js';

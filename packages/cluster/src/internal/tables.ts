@@ -1,0 +1,31 @@
+/** Ids, records, and the replicated tables that a host stores beside its own data. */
+
+export { bootstrapClusterId, bootstrapMemberId, formatId, parseId, randomId } from '../records/member-id.js';
+export {
+  type MemberRecord,
+  type MemberVersions,
+  newMemberRecord,
+  type ProtocolRange,
+} from '../records/member-record.js';
+export { type ClusterReport, isLearner, type MemberView } from '../records/member-view.js';
+export type { StandbyRecord } from '../records/standby-record.js';
+export {
+  type AutomaticRemoval,
+  AutomationTable,
+  LADDER_PREFIX,
+  type LadderOutcome,
+  ladderRow,
+  ladderRowContent,
+} from '../tables/automation-table.js';
+export { applyChange, refuseChange, TABLE_KEYS, tableOf } from '../tables/conf-changes.js';
+export { hasLeft } from '../tables/has-left.js';
+export { clusterReport, protocolOf } from '../tables/member-state.js';
+export { MemberTable } from '../tables/member-table.js';
+export { StandbyTable } from '../tables/standby-table.js';
+export {
+  type TableCommand,
+  type TableCommandName,
+  type TableOutcome,
+  type TableRequest,
+  tableCommands,
+} from '../tables/table-commands.js';
