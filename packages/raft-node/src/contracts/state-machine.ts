@@ -70,6 +70,11 @@ export interface StateMachine<Result = unknown, Local = unknown> {
   appliedTo(index: number, term: number): void;
   /** Makes durable everything applied before the call; `done` is given the point reached, which `durable` then shows. */
   flush(done: (error: Error | null, durable: SnapshotMeta | null) => void): void;
+  /**
+   * Asked before each flush that the options `flush…` call for; false postpones it, and the compaction of the log with
+   * it. For a state whose flush costs the same however little has changed.
+   */
+  isFlushDue?(): boolean;
   /** A consistent snapshot at the applied index of the call (or later). */
   openSnapshot(done: (error: Error | null, snapshot: StateSnapshot | null) => void): void;
   /** Writes an incoming snapshot to a separate place and verifies it. The chunks are not changed afterwards. */

@@ -48,6 +48,10 @@ export class GuardedStateMachine<Result, Local> implements StateMachine<Result, 
     );
   }
 
+  isFlushDue(): boolean {
+    return this.machine.isFlushDue?.() ?? true;
+  }
+
   openSnapshot(done: Done<StateSnapshot>): void {
     answeredOnce((answer) => this.machine.openSnapshot(answer), done);
   }

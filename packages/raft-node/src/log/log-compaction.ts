@@ -25,7 +25,7 @@ export interface CompactionLimits {
 
 export interface CompactionDeps {
   readonly log: RaftLog;
-  readonly stateMachine: Pick<StateMachine, 'durable' | 'flush'>;
+  readonly stateMachine: Pick<StateMachine, 'durable' | 'flush' | 'isFlushDue'>;
   /** Peers still need the entries after this index; Infinity when none does. */
   readonly heldFrom: () => number;
   /** The size of the state. Keeping that much of the log costs no more than sending the state once more. */
@@ -72,12 +72,12 @@ export class LogCompaction {
     this.#bytes += bytes;
     this.#sizes.add(entries, bytes);
     const { flushBytes, flushEntries } = this.limits;
-    if (this.#entries >= flushEntries * this.#share || this.#bytes >= flushBytes * this.#share) this.#start();
+    if (this.#entries >= flushEntries * this.#share || this.#bytes >= flushBytes * this.#share) this.#startIfDue();
   }
 
   tick(): void {
     if (this.#entries === 0) return;
-    if (++this.#ticks >= this.limits.flushTicks * this.#share) this.#start();
+    if (++this.#ticks >= this.limits.flushTicks * this.#share) this.#startIfDue();
   }
 
   /** Calls back once everything applied before the call is durable. */
@@ -118,6 +118,10 @@ export class LogCompaction {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const done of waiting) done(error);
+  }
+
+  #startIfDue(): void {
+    if (this.deps.stateMachine.isFlushDue?.() ?? true) this.#start();
   }
 
   #start(): void {
