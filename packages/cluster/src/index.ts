@@ -3,13 +3,22 @@ export type { ReplicaLogger, ReplicaOptions, ReplicaTls } from './replica/option
 export { type Recovery, recoverReplica } from './replica/recover-replica.js';
 export type {
   CallOptions,
+  DetailedStatus,
   Explanation,
+  LeaderWork,
   MachineInfo,
   Members,
+  ProposeOptions,
+  ReadOptions,
+  ReadyOptions,
   Replica,
   ReplicaStatus,
   Role,
+  RunningReplica,
+  StateDifference,
+  TypedReplica,
 } from './replica/replica.js';
 export { startReplica } from './replica/start-replica.js';
 export { ClusterError, type ClusterErrorCode } from './runtime/errors.js';
 export type { DatabaseState, LoggedCommand, MemoryState, ReplicaState, StateFactory } from './state/contracts.js';
+export { type Commands, defineState, type StateDefinition } from './state/define-state.js';

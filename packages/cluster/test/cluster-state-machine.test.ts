@@ -2,7 +2,8 @@ import { type StateMachineHarness, stateMachineCases } from '@understudy/raft-no
 import { it } from 'vitest';
 import { encodeConfChangeContext } from '../src/records/conf-change-context.js';
 import { newMemberRecord } from '../src/records/member-record.js';
-import { ClusterStateMachine, encodeEntry, USER_COMMAND } from '../src/state/cluster-state-machine.js';
+import { ClusterStateMachine } from '../src/state/cluster-state-machine.js';
+import { encodeEntry, USER_COMMAND } from '../src/state/entries.js';
 import { Words } from './machines.js';
 
 const harness: StateMachineHarness<ClusterStateMachine<Words>> = {

@@ -11,13 +11,16 @@ import { Channel } from './channel.js';
 
 export const STANDBY_PATH = '/v1/standby';
 
-export function connectAsStandby(secret: Uint8Array, dial: Dial): ConnectToMember {
+/** An earlier release reports no version. */
+export type VersionedReport = StandbyReport & { readonly appVersion?: number };
+
+export function connectAsStandby(secret: Uint8Array, dial: Dial, appVersion: number): ConnectToMember {
   return (peerUrl) => {
-    const channel = Channel.dial<StandbyReport, StandbyInstruction>(`${peerUrl}${STANDBY_PATH}`, secret, dial);
+    const channel = Channel.dial<VersionedReport, StandbyInstruction>(`${peerUrl}${STANDBY_PATH}`, secret, dial);
     const messages = on(channel, 'message', { close: ['close'] });
     const stream: ReportStream = {
       async send(report) {
-        if (await channel.opened) channel.send(report);
+        if (await channel.opened) channel.send({ ...report, appVersion });
       },
       async *[Symbol.asyncIterator]() {
         for await (const [instruction] of messages) yield instruction;
@@ -34,11 +37,27 @@ export function connectAsStandby(secret: Uint8Array, dial: Dial): ConnectToMembe
   };
 }
 
-export function serveStandby(channel: Channel<StandbyInstruction, StandbyReport>, registrar: Registrar): void {
+/**
+ * A standby that `isOutdated` still forwards calls, but is never activated. Returns a function that applies this rule
+ * again.
+ */
+export function serveStandby(
+  channel: Channel<StandbyInstruction, VersionedReport>,
+  registrar: Registrar,
+  isOutdated: (appVersion: number | undefined) => boolean,
+): () => void {
   const handler = registrar.open(
     { send: (instruction) => channel.send(instruction), end: () => channel.close('ended') },
     true,
   );
-  channel.on('message', (report) => handler.onMessage(report));
+  let last: VersionedReport | undefined;
+  const pass = (report: VersionedReport): void => {
+    last = { ...report, standbyOnly: report.standbyOnly || isOutdated(report.appVersion) };
+    handler.onMessage(last);
+  };
+  channel.on('message', pass);
   channel.on('close', () => handler.onClose());
+  return () => {
+    if (last !== undefined && !last.watch && !last.standbyOnly && isOutdated(last.appVersion)) pass(last);
+  };
 }

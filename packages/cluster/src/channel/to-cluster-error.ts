@@ -32,6 +32,10 @@ export function toClusterError(cause: unknown): ClusterError {
     code,
     outcome,
   }: Error & Omit<RaftNodeError, 'name' | 'code'> & { code: string } = Object(cause);
+  // The state's own account of a failure is clearer than the node's.
+  const { cause: inner } = Object(cause);
+  if (name === 'RaftNodeError' && inner instanceof ClusterError)
+    return new ClusterError('failed', inner.message, { cause, outcome });
   if (name === 'RaftNodeError')
     return new ClusterError(BY_RAFT_CODE[code as RaftNodeErrorCode] ?? 'unavailable', message, { cause, outcome });
   if (code === 'locked') return new ClusterError('in-use', 'another replica is running on this directory', { cause });

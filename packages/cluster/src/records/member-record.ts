@@ -22,6 +22,8 @@ export interface ProtocolRange {
   readonly api?: string;
   /** Absent before version 3. It is in this field because earlier releases store the field whole. */
   readonly versions?: MemberVersions;
+  /** The app that a replica runs. A replica that publishes this takes part in cluster version 6. */
+  readonly app?: { readonly version: number; readonly commands?: readonly string[] };
 }
 
 /** The versions of the cluster that a member takes part in. */

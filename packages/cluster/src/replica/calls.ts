@@ -1,20 +1,33 @@
 /** Takes a user's call to where it is answered, in whatever role the machine has. */
 
+import type { RolloutQuestion } from '@understudy/membership';
 import { CallChannel } from '../channel/call-channel.js';
+import { toClusterError } from '../channel/to-cluster-error.js';
 import type { Machine } from '../machine/run-machine.js';
+import { unconnectedVoters } from '../member/health/peer-faults.js';
 import { memberReport } from '../member/start-member.js';
+import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { ClusterError, invalidArgument } from '../runtime/errors.js';
-import { encodeEntry, USER_COMMAND } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
+import {
+  encodeEntry,
+  encodeIdentified,
+  MAX_COMMAND_BYTES,
+  MAX_NAME_CHARACTERS,
+  USER_COMMAND,
+} from '../state/entries.js';
+import type { IdentifiedAnswer } from '../state/identified-command.js';
 import type { LeaderRequest } from './leader-requests.js';
 import type { ReplicaConfig } from './options.js';
-import type { CallOptions } from './replica.js';
-import { MAX_COMMAND_BYTES, type ReplicaMember, type ReplicaRequest } from './replica-member.js';
+import type { CallOptions, ProposeOptions, ReadOptions } from './replica.js';
+import type { ReplicaMember, ReplicaRequest } from './replica-member.js';
 import { type RetriedCall, runCall } from './retried-call.js';
 
 /** These may be sent again even if their outcome is unknown. */
 const IDEMPOTENT: readonly ReplicaRequest['kind'][] = ['list', 'explain', 'promote', 'leave'];
+/** The default timeout of a command with an id, in attempts. */
+const IDENTIFIED_ATTEMPTS = 4;
 
 export interface CallsDeps<State extends ReplicaState> extends Pick<RetriedCall<unknown>, 'endError'> {
   readonly mode: () => Machine<ReplicaMember<State>>['mode'];
@@ -28,6 +41,8 @@ export class Calls<State extends ReplicaState> {
   #channel: CallChannel<ReplicaRequest> | null = null;
   /** Resolves when all former channels are closed. */
   #disconnected = Promise.resolve();
+  /** The highest index that an answer has named since the leader changed. */
+  #answeredIndex = 0;
 
   constructor(deps: CallsDeps<State>, config: ReplicaConfig) {
     this.#deps = deps;
@@ -35,26 +50,26 @@ export class Calls<State extends ReplicaState> {
     this.#defaultTimeoutMs = 5000 + 2 * config.electionTimeoutMs;
   }
 
-  propose(command: Uint8Array, options?: CallOptions): Promise<unknown> {
+  /** `name` is the function of a state from `defineState`. */
+  propose(command: Uint8Array, options?: ProposeOptions, name?: string): Promise<unknown> {
     const refusal = refuseCommand(command);
     if (refusal !== null) return Promise.reject(refusal);
+    if (options?.id !== undefined) return this.#proposeOnce(command, options.id, name, options);
     const entry = encodeEntry(USER_COMMAND, command);
     return this.retry(options, false, (timeoutMs) => {
       const mode = this.#deps.mode();
-      if (mode?.kind === 'peer' && mode.isCurrent) return mode.member.node.propose(entry, { timeoutMs });
+      if (mode?.kind === 'peer' && mode.isCurrent) return mode.member.node.propose(entry, { timeoutMs, local: true });
       return this.#toLeader({ kind: 'propose' }, entry, timeoutMs);
     });
   }
 
-  async read<Value>(query: (state: State) => Value, options?: CallOptions): Promise<Value> {
-    if (typeof query !== 'function') throw invalidArgument('query', 'must be a function');
+  async read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value> {
     const outcome = await this.retry(options, true, async (timeoutMs) => {
       const mode = this.#deps.mode();
       if (mode?.kind === 'standby' && mode.loop.cluster?.members.length) throw standbyError(mode.loop.cluster);
       if (mode?.kind !== 'peer' || !mode.isServing) throw this.#unavailable();
-      await mode.member.node.readBarrier({ timeoutMs });
-      const { readable } = mode.member.state;
-      if (readable === null) throw new ClusterError('unavailable', 'the state is being replaced');
+      if (options?.local !== true) await mode.member.node.readBarrier({ timeoutMs });
+      const readable = mode.readable();
       // The query's own error must be neither converted nor retried.
       try {
         return { value: query(readable) };
@@ -74,6 +89,28 @@ export class Calls<State extends ReplicaState> {
     );
   }
 
+  /** One attempt. Null if a voter may stop now; `lastReason` if the time runs out. */
+  async whyNoVoterMayStop(leftMs: number, lastReason: string | null): Promise<string | null> {
+    const mode = this.#deps.mode();
+    const question: RolloutQuestion = {
+      memberId: mode?.memberId ?? 0,
+      registrationId: mode?.kind === 'standby' ? parseId(mode.loop.registration) : undefined,
+      unconnectedIds: mode?.kind === 'peer' ? unconnectedVoters(mode.member) : [],
+      waitingIds: [],
+    };
+    try {
+      return (await this.#toLeader(
+        { kind: 'rollout', question },
+        undefined,
+        Math.min(leftMs, this.#defaultTimeoutMs),
+      )) as string | null;
+    } catch (cause) {
+      const { code, message } = toClusterError(cause);
+      if (code === 'refused') throw new ClusterError(code, `forRollout needs all members upgraded: ${message}`);
+      return code === 'timeout' ? (lastReason ?? message) : message;
+    }
+  }
+
   retry<Value>(
     options: CallOptions | undefined,
     isIdempotent: boolean,
@@ -87,8 +124,50 @@ export class Calls<State extends ReplicaState> {
   disconnect(): Promise<void> {
     const retired = this.#channel?.retire(this.#config.electionTimeoutMs);
     this.#channel = null;
+    this.#answeredIndex = 0;
     this.#disconnected = this.#disconnected.then(() => retired);
     return this.#disconnected;
+  }
+
+  /** Each attempt names an index before all attempts that may still be applied: see `applyIdentified`. */
+  async #proposeOnce(
+    command: Uint8Array,
+    id: string,
+    name: string | undefined,
+    options: CallOptions,
+  ): Promise<unknown> {
+    if (typeof id !== 'string' || id === '' || id.length > MAX_NAME_CHARACTERS)
+      throw invalidArgument('id', `must be a string of 1 to ${MAX_NAME_CHARACTERS} characters`);
+    let inDoubtAfter: number | undefined;
+    const attempt = async (leftMs: number): Promise<IdentifiedAnswer> => {
+      const mode = this.#deps.mode();
+      const member = mode?.kind === 'peer' && mode.isCurrent ? mode.member : null;
+      const after = inDoubtAfter ?? Math.max(this.#answeredIndex, knownIndex(mode));
+      const entry = encodeIdentified({ id, after, name }, command);
+      const timeoutMs = Math.min(leftMs, this.#defaultTimeoutMs);
+      let answer: IdentifiedAnswer;
+      try {
+        answer = (await (member?.state.hasVersion6
+          ? member.node.propose(entry, { timeoutMs, local: true })
+          : this.#toLeader({ kind: 'propose-once' }, entry, timeoutMs))) as IdentifiedAnswer;
+      } catch (cause) {
+        const error = toClusterError(cause);
+        if (error.code === 'refused')
+          throw new ClusterError('refused', `a command with an id needs all members upgraded: ${error.message}`);
+        if (error.outcome === 'unknown') inDoubtAfter = after;
+        // The attempt may have been dropped with its connection, or by a leader that failed.
+        const isLost = (error.code === 'timeout' && timeoutMs < leftMs) || (error.code === 'failed' && member === null);
+        throw isLost ? new ClusterError('unavailable', error.message, error) : error;
+      }
+      this.#answeredIndex = Math.max(this.#answeredIndex, answer.index);
+      if (answer.kind === 'expired' && inDoubtAfter === undefined)
+        throw new ClusterError('unavailable', 'this machine is far behind the leader');
+      return answer;
+    };
+    const timeoutMs = options.timeoutMs ?? IDENTIFIED_ATTEMPTS * this.#defaultTimeoutMs;
+    const answer = await this.retry({ ...options, timeoutMs }, true, attempt);
+    if (answer.kind === 'result') return answer.value;
+    throw noResultError(answer, name, inDoubtAfter === undefined ? 'not-applied' : 'unknown');
   }
 
   #toLeader(request: ReplicaRequest, entry: Uint8Array | undefined, timeoutMs: number): Promise<unknown> {
@@ -119,6 +198,32 @@ function refuseCommand(command: Uint8Array): ClusterError | null {
   if (!(command instanceof Uint8Array)) return invalidArgument('command', 'must be a Uint8Array');
   if (command.length <= MAX_COMMAND_BYTES) return null;
   return new ClusterError('too-large', `the command has ${command.length} bytes, and may have ${MAX_COMMAND_BYTES}`);
+}
+
+/** An index that the log has reached. */
+function knownIndex(mode: ReturnType<CallsDeps<ReplicaState>['mode']>): number {
+  if (mode?.kind === 'peer') return mode.member.node.appliedIndex;
+  return mode?.kind === 'standby' ? (mode.loop.cluster?.appliedIndex ?? 0) : 0;
+}
+
+function noResultError(
+  answer: IdentifiedAnswer,
+  name: string | undefined,
+  outcome: ClusterError['outcome'],
+): ClusterError {
+  if (answer.kind === 'not-deployed')
+    return new ClusterError(
+      'refused',
+      `the command ${name} needs all members upgraded: ${answer.memberName} does not have it`,
+      { outcome },
+    );
+  return answer.kind === 'expired'
+    ? new ClusterError('timeout', 'the command is not retried, since its id may have been forgotten meanwhile', {
+        outcome,
+      })
+    : new ClusterError('too-large', 'a command with this id was applied, but its result is no longer kept', {
+        outcome: 'unknown',
+      });
 }
 
 function standbyError({ members }: ClusterReport): ClusterError {

@@ -1,5 +1,6 @@
 /** The bootstrap decision for a replica, which finds the other machines by `peers`. */
 
+import { withTimeout } from '@understudy/waiting';
 import { decideByList, decideRole, remainStandby } from '../bootstrap/decide.js';
 import {
   ASK,
@@ -14,11 +15,12 @@ import { probeMachines } from '../bootstrap/probe.js';
 import { formatId, randomId } from '../records/member-id.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { ClusterError } from '../runtime/errors.js';
+import { refuseOlderCode } from '../state/version-file.js';
 import { DEFAULT_VOTERS, type ReplicaConfig } from './options.js';
 
-/** Returns a function that probes the peers, unless the directory knows its cluster, and decides. */
+/** Returns a function that probes the peers, and decides. It rejects if the cluster needs newer code. */
 export function newDecider(
-  { url, peers, secret, dial, policySettings }: ReplicaConfig,
+  { url, peers, secret, dial, policySettings, version, electionTimeoutMs }: ReplicaConfig,
   disk: DiskState,
 ): () => Promise<Decision> {
   const { activeSize } = policySettings;
@@ -32,14 +34,21 @@ export function newDecider(
   };
   return async () => {
     const byDisk = decideRole(disk, null, options, () => ASK);
-    if (byDisk.kind !== 'ask') return byDisk;
-    const answers = await probeMachines(
+    const probed = probeMachines(
       peers.filter((peer) => peer !== url),
       { ...dial, secrets: [secret] },
     );
+    if (byDisk.kind === 'standby') {
+      // A standby needs no answer: the leader never activates older code.
+      for (const { clusterId, revision = 0 } of (await withTimeout(probed, electionTimeoutMs))?.reports ?? [])
+        if (clusterId === byDisk.cluster?.clusterId) refuseOlderCode(version, revision);
+    }
+    if (byDisk.kind !== 'ask') return byDisk;
+    const answers = await probed;
     return decideRole(disk, answers, options, ({ standby, isUnused }) => {
       const refusal = refuseWrongSecret(answers);
       if (refusal !== null) return refusal;
+      for (const { revision = 0 } of answers.reports) refuseOlderCode(version, revision);
       if (isUnused && options.initialUrls.includes(url))
         return decideByList(standby?.registration ?? '', answers, options);
       return standby === null ? joinOrStandBy(answers.reports, options) : remainStandby(answers);

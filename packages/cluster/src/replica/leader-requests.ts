@@ -2,37 +2,49 @@
 
 import {
   type ClusterView,
+  checkRollout,
   failureTolerance,
   formatPolicySettings,
   type PolicySettings,
+  plan,
+  type RolloutQuestion,
   type StandbyView,
 } from '@understudy/membership';
 import type { Automation } from '../ladder/automation.js';
-import type { LadderExecutor } from '../ladder/executor.js';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import { ClusterError, invalidArgument, unknownMember } from '../runtime/errors.js';
 import { checkedPolicy } from './options.js';
 import type { Explanation, MachineInfo } from './replica.js';
+import type { StateChecks } from './state-checks.js';
+import type { Versions } from './versions.js';
 
 export type LeaderRequest =
   | { readonly kind: 'list' | 'explain' }
   | { readonly kind: 'add-learner' | 'promote' | 'remove'; readonly url: string }
   | { readonly kind: 'set-policy'; readonly settings: PolicySettings }
+  | { readonly kind: 'rollout'; readonly question: RolloutQuestion }
   | { readonly kind: 'leave'; readonly id: number; readonly withinMs: number };
 
+export interface Leader {
+  readonly member: LocalMember;
+  readonly automation: Automation;
+  /** See `freshView`. Rejects if this member no longer leads. */
+  readonly freshView: () => Promise<ClusterView>;
+  readonly checks: StateChecks;
+  readonly versions: Versions;
+}
+
 /** The caller has confirmed that this member leads. */
-export async function answerAsLeader(
-  member: LocalMember,
-  automation: Automation,
-  request: LeaderRequest,
-  limit: TimeLimit,
-): Promise<unknown> {
+export async function answerAsLeader(leader: Leader, request: LeaderRequest, limit: TimeLimit): Promise<unknown> {
+  const { member, automation } = leader;
   const { executor, commands, changes, departures, policy } = automation;
   switch (request.kind) {
     case 'list':
       return listMachines(executor.view());
     case 'explain':
-      return explainPlan(executor);
+      return explain(leader, await leader.freshView());
+    case 'rollout':
+      return whyNoVoterMayStop(leader, await leader.freshView(), request.question);
     case 'add-learner':
       return commands.add({ role: 'learner', peerUrls: [request.url] }, limit);
     case 'promote': {
@@ -51,7 +63,7 @@ export async function answerAsLeader(
     case 'leave':
       return departures.leave({ id: request.id, timeoutMs: request.withinMs, stops: false }, limit);
     default:
-      throw new ClusterError('refused', 'the release of the leader does not know this request');
+      throw new ClusterError('refused', 'the leader runs an earlier release, which does not know this request');
   }
 }
 
@@ -82,10 +94,28 @@ function listMachines({ members, standbys, leaderId }: ClusterView): MachineInfo
   ].sort((one, other) => (one.url < other.url ? -1 : 1));
 }
 
-function explainPlan(executor: LadderExecutor): Explanation {
+function whyNoVoterMayStop(
+  { automation, checks }: Leader,
+  view: ClusterView,
+  question: RolloutQuestion,
+): string | null {
+  const difference = checks.difference();
+  if (difference?.outvoted.length) return `no voter may stop yet: ${difference.text}`;
+  // The check lets a leader through so that it gets clients, which says nothing about stopping a voter.
+  const asked = question.memberId === view.leaderId ? { ...question, memberId: 0 } : question;
+  const check = checkRollout(view, asked, automation.policy.policy, performance.now());
+  return check.ok ? null : check.text;
+}
+
+function explain({ automation: { executor, policy }, checks, versions }: Leader, view: ClusterView): Explanation {
+  const difference = checks.difference();
   return {
-    failureTolerance: failureTolerance(executor.view()),
-    plan: executor.plan().explain,
+    failureTolerance: failureTolerance(view),
+    plan: [
+      ...plan(view, policy.policy, performance.now()).explain,
+      ...(difference ? [difference.text] : []),
+      ...versions.explain(),
+    ],
     decisions: executor.decisions
       .list()
       .map(({ text, outcome, detail }) => (outcome === 'done' ? text : `${text} (${outcome}: ${detail})`)),

@@ -43,6 +43,11 @@ export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
   /** The same on all machines; at least 16 bytes. White space around a string is ignored. It is never sent. */
   readonly secret: string | Uint8Array;
   readonly state: StateFactory<State>;
+  /**
+   * The version of the app's rules; default 0. `apply` gets the version in force, which rises when all members run a
+   * higher one. From then on, older code refuses to start.
+   */
+  readonly version?: number;
   /** The policy of a new cluster; `setPolicy` changes it later. `activeSize`, the number of voters, is 3 by default. */
   readonly policy?: PolicySettings;
   /** For messages. Default: the host and port of `url`. */
@@ -83,6 +88,7 @@ export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extend
   readonly peers: readonly string[];
   readonly secret: Uint8Array;
   readonly state: StateFactory<State>;
+  readonly version: number;
   readonly disk: Disk;
   /** The address to bind. */
   readonly address: { readonly host: string; readonly port: number };
@@ -109,6 +115,7 @@ export function resolveOptions<State extends ReplicaState>(
     url: ownUrl,
     peers,
     secret,
+    version = 0,
     policy = {},
     name,
     zone = '',
@@ -136,6 +143,7 @@ export function resolveOptions<State extends ReplicaState>(
     peers: [...new Set(peers.map((peer) => checkedUrl('peers', peer)))].sort(),
     secret: checkedSecret(secret),
     policySettings: { activeSize: DEFAULT_VOTERS, ...checkedPolicy(policy, basis) },
+    version: checkedInteger('version', version, 0),
     name: label,
     zone: checkedLabel('zone', zone),
     disk,

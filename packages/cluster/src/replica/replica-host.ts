@@ -13,19 +13,23 @@ import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { DirectoryError } from '../runtime/errors.js';
 import { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
+import { MAX_ENTRY_BYTES } from '../state/entries.js';
+import { readVersionFile, refuseOlderCode } from '../state/version-file.js';
 import { newDecider } from './decide-start.js';
 import type { ReplicaConfig } from './options.js';
-import { MAX_COMMAND_BYTES, type ReplicaDeps, ReplicaMember } from './replica-member.js';
+import { type ReplicaDeps, ReplicaMember } from './replica-member.js';
+import type { ReplicaEvents } from './subscriptions.js';
 
 const NOBODY: KnownMembers = { self: 0, members: [] };
 
 export function replicaHost<State extends ReplicaState>(
   deps: ReplicaDeps,
   config: ReplicaConfig<State>,
-  onLeaderChange: () => void,
+  events: ReplicaEvents,
 ): MachineHost<ReplicaMember<State>> {
   const { url, peers, name, zone, secret, logger, disk, dial, dataDir, heartbeatIntervalMs, electionTimeoutMs } =
     config;
+  const onLeaderChange = (): void => void events.emit('leader');
   const namedUrls = peers.filter((peer) => peer !== url);
   return {
     logger,
@@ -45,15 +49,23 @@ export function replicaHost<State extends ReplicaState>(
     }),
     newDecider: (found) => newDecider(config, found),
     probeIntervalMs: 2 * heartbeatIntervalMs,
-    prepareMember: async () => memberHost(deps, config),
+    prepareMember: async () => {
+      refuseOlderCode(config.version, await readVersionFile(dataDirectoryOf(dataDir).state, disk));
+      return memberHost(deps, config);
+    },
     prepareStandby: async () => ({
       description: { name, zone, peerUrls: [url], clientUrls: [], standbyOnly: false, join: namedUrls },
-      connect: connectAsStandby(secret, dial),
+      connect: connectAsStandby(secret, dial, config.version),
       onLeaderChange,
     }),
+    onRelease: () => events.emit('status'),
     serveStandby: (mode) => mode,
     onBegin: (mode) => {
-      if (mode.kind === 'peer') mode.member.node.on('leader-change', onLeaderChange);
+      if (mode.kind === 'peer') {
+        mode.member.node.on('leader-change', onLeaderChange).on('tick', () => events.emit('status'));
+        mode.member.state.on('changed', () => events.emit('state'));
+      }
+      events.emit('state');
     },
   };
 }
@@ -89,7 +101,7 @@ function memberHost<State extends ReplicaState>(
         electionTimeoutMs: config.electionTimeoutMs,
         snapshotEntries: config.snapshotCount,
         keepEntries: config.catchUpEntries,
-        maxProposalBytes: MAX_COMMAND_BYTES + 1,
+        maxProposalBytes: MAX_ENTRY_BYTES,
         applyKeepsData: false,
       },
     }),
@@ -99,10 +111,11 @@ function memberHost<State extends ReplicaState>(
 
 async function openState<State extends ReplicaState>(
   repair: LogRepairDeps,
-  { state: factory, dataDir, disk }: ReplicaConfig<State>,
+  { state: factory, dataDir, disk, version }: ReplicaConfig<State>,
   opened: OpenedLog,
 ): Promise<ClusterStateMachine<State>> {
-  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state, disk);
+  const { memberId } = opened.log.identity;
+  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state, disk, { memberId, version });
   try {
     const match = matchLogAndState(opened.log, state.durable);
     if (match.kind === 'log-behind') await refetchLog(repair, opened, state.durable, match.damage);

@@ -1,11 +1,12 @@
 /** A replica as a voter or a learner: it answers the calls and the standbys of other replicas. */
 
-import { describeFault } from '@understudy/membership';
+import { type ClusterView, describeFault } from '@understudy/membership';
 import type { RaftNode } from '@understudy/raft-node';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { withTimeout } from '@understudy/waiting';
 import { CALLS_PATH, type RemoteCall, type ServedChannel, serveCalls } from '../channel/call-channel.js';
 import { Channel, type Upgrade } from '../channel/channel.js';
-import { STANDBY_PATH, serveStandby } from '../channel/standby-channel.js';
+import { STANDBY_PATH, serveStandby, type VersionedReport } from '../channel/standby-channel.js';
 import { toClusterError } from '../channel/to-cluster-error.js';
 import { type LeaveAnswer, MemberMode, type MemberStart } from '../machine/member-mode.js';
 import { ownFault } from '../member/health/faults.js';
@@ -16,22 +17,24 @@ import type { LocalMember } from '../member/local-member.js';
 import { nameById } from '../member/member-name.js';
 import { type ClusterMember, memberReport } from '../member/start-member.js';
 import { formatId } from '../records/member-id.js';
-import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
+import type { StandbyInstruction } from '../records/standby-messages.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { ClusterError } from '../runtime/errors.js';
-import { type ClusterStateMachine, encodeEntry } from '../state/cluster-state-machine.js';
+import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
+import { encodeEntry } from '../state/entries.js';
 import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
 import { type TableCommand, type TableOutcome, tableCommands } from '../tables/table-commands.js';
+import { freshView } from './fresh-view.js';
 import { answerAsLeader, type LeaderRequest } from './leader-requests.js';
 import type { ReplicaConfig } from './options.js';
-import type { ReplicaStatus } from './replica.js';
+import type { DetailedStatus } from './replica.js';
 import type { ReplicaPort } from './replica-port.js';
+import { StateChecks } from './state-checks.js';
+import { ownApp, Versions } from './versions.js';
 
-export const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
-
-export type ReplicaRequest = LeaderRequest | { readonly kind: 'propose' };
+export type ReplicaRequest = LeaderRequest | { readonly kind: 'propose' } | { readonly kind: 'propose-once' };
 
 export interface ReplicaDeps {
   readonly port: ReplicaPort;
@@ -47,6 +50,11 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   readonly #leadership: Leadership;
   readonly #identity: IdentityStatus;
   readonly #channels = new Set<{ close(reason: string): void }>();
+  readonly #versions: Versions;
+  readonly #checks: StateChecks;
+  /** Until the state has this entry, it is older than it was before the start. */
+  readonly #committedAtStart: number;
+  #cuttingLog: Promise<void> | null = null;
   #hasJoined = false;
 
   constructor(deps: ReplicaDeps, config: ReplicaConfig, start: MemberStart<Member<State>>) {
@@ -60,8 +68,18 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     this.#local = local;
     this.#leadership = new Leadership({ ...local, readBarrier: (limit) => node.readBarrier(limit) });
     this.#identity = start.identity;
+    this.#versions = new Versions(member, config);
+    this.#checks = new StateChecks(member, config);
+    this.#committedAtStart = member.log.hardState.commit;
     void this.joined.then(() => {
       this.#hasJoined = true;
+      this.#checks.takePart();
+      if (state.members.list().length > 1) void this.#cutLog();
+    });
+    state.on('members', () => void this.#versions.raise());
+    start.tasks.every(config.heartbeatIntervalMs, () => {
+      void this.#versions.raise();
+      this.#checks.tick();
     });
     void this.ended.then(() => {
       for (const channel of this.#channels) channel.close('the member has stopped');
@@ -73,7 +91,10 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     });
     deps.port.open({
       memberId: formatId(id),
-      clusterReport: () => (hasLeft(id, state) ? null : memberReport(member)),
+      clusterReport: () => {
+        const report = hasLeft(id, state) ? null : memberReport(member);
+        return report && { ...report, revision: state.appVersion };
+      },
       onUpgrade: (upgrade) => this.#upgrade(upgrade),
     });
     if (start.machine.options.namedUrls.length === 0) warnWhenGrown(local);
@@ -86,26 +107,72 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
 
   /** A member that is still catching up would not apply its own proposal in time. */
   get isCurrent(): boolean {
-    return this.#hasJoined && this.isServing;
+    return this.#hasJoined && this.isServing && !this.member.state.isOutvoted && this.#versions.whyRising() === null;
   }
 
-  status(): ReplicaStatus {
+  /** The user's state as it is here. Throws ClusterError if it must not be read. */
+  readable(): State {
+    const { id, state } = this.member;
+    if (state.isOutvoted) throw new ClusterError('failed', this.#waitsFor() as string);
+    if (state.readable === null) throw new ClusterError('unavailable', 'the state is being replaced');
+    if (state.applied.index < this.#committedAtStart || state.members.get(id) === undefined)
+      throw new ClusterError('unavailable', 'this member is catching up');
+    return state.readable;
+  }
+
+  /** Resolves if this member leads, and its state has everything that earlier leaders acknowledged. */
+  confirmLeadership(): Promise<void> {
+    return this.#leadership.confirm();
+  }
+
+  status(): DetailedStatus {
     const { id, node, state } = this.member;
-    const { lastTerm = 0, lastIndex } = node.status();
+    const { lastTerm = 0, lastIndex, commit, applied, pendingProposals } = node.status();
     return {
       role: state.confState.voters.includes(id) ? 'voter' : 'learner',
       isLeader: node.isLeader,
       waitsFor: this.#waitsFor(),
       logEnd: { term: lastTerm, index: lastIndex },
+      leader: state.members.get(node.leader)?.peerUrls[0] ?? null,
+      term: node.term,
+      appliedIndex: applied,
+      lag: Math.max(0, commit - applied),
+      pendingProposals,
+      lastSaveMs: state.lastSave?.durationMs ?? null,
+      version: state.appVersion,
+      difference: this.#checks.difference(),
     };
   }
 
   /** Answers a request of this process, or one that another replica has sent. */
   async answer(request: ReplicaRequest, entry: Uint8Array | undefined, timeoutMs: number): Promise<unknown> {
     if (!this.isServing) throw new ClusterError('unavailable', `${this.#config.url} no longer serves as a member`);
-    if (request.kind === 'propose') return this.member.node.propose(entry as Uint8Array, { timeoutMs });
+    if (request.kind === 'propose' || request.kind === 'propose-once')
+      return this.#propose(request.kind, entry as Uint8Array, timeoutMs);
+    if (request.kind === 'add-learner') await this.#cutLog();
     await this.#leadership.confirm({ timeoutMs });
-    return answerAsLeader(this.#local, this.automation, request, { timeoutMs });
+    const parts = { member: this.#local, automation: this.automation, checks: this.#checks, versions: this.#versions };
+    return answerAsLeader({ ...parts, freshView: () => this.#freshView(timeoutMs) }, request, { timeoutMs });
+  }
+
+  async #propose(kind: 'propose' | 'propose-once', entry: Uint8Array, timeoutMs: number): Promise<unknown> {
+    const { node, state } = this.member;
+    const waitsFor = state.isOutvoted ? this.#waitsFor() : this.#versions.whyRising();
+    if (waitsFor !== null) throw new ClusterError('unavailable', waitsFor);
+    if (kind === 'propose' || state.hasVersion6) return node.propose(entry, { timeoutMs, local: true });
+    // Only a confirmed leader knows which releases the members run.
+    await this.#leadership.confirm({ timeoutMs });
+    this.#versions.checkIds();
+    return node.propose(entry, { timeoutMs, local: true, leaderTerm: node.term });
+  }
+
+  async #freshView(timeoutMs: number): Promise<ClusterView> {
+    const { node } = this.member;
+    const { term } = node;
+    const view = await withTimeout(freshView(this.member, this.automation.executor, this.#config), timeoutMs);
+    if (view === undefined) throw new ClusterError('timeout', 'the leader has not heard from all members in time');
+    if (node.isLeader && node.term === term) return view;
+    throw new ClusterError('unavailable', 'the leader is changing');
   }
 
   async askToLeave(withinMs: number, timeoutMs: number): Promise<LeaveAnswer | null> {
@@ -128,8 +195,9 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     const fault = ownFault(node);
     if (this.phase !== 'running') return `this member is ${this.phase}`;
     if (this.#identity.secondLeader?.isAhead) return this.#identity.secondLeader.detail;
+    if (this.member.state.isOutvoted) return this.#checks.difference()?.text ?? null;
     if (fault !== null) return `this member ${describeFault(fault)}`;
-    if (node.leader !== 0) return this.#hasJoined ? null : 'this member is catching up';
+    if (node.leader !== 0) return this.#hasJoined ? this.#versions.whyRising() : 'this member is catching up';
     const causes = peerFaults(this.member).map(
       ({ memberId, cause }) => `; ${nameById(this.member.state, memberId)}: ${cause}`,
     );
@@ -140,13 +208,40 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     const [{ url }] = upgrade;
     if (url !== STANDBY_PATH && url !== CALLS_PATH) return this.member.transport.handleUpgrade(...upgrade);
     if (!this.isServing) return false;
-    if (url === STANDBY_PATH)
-      this.#accept<StandbyInstruction, StandbyReport>(upgrade, (channel) => serveStandby(channel, this.registrar));
+    if (url === STANDBY_PATH) void this.#acceptStandby(upgrade);
     else
       this.#accept(upgrade, (channel: ServedChannel<ReplicaRequest>) =>
         serveCalls(channel, (call, payload) => this.#answerRemote(call, payload)),
       );
     return true;
+  }
+
+  async #acceptStandby(upgrade: Upgrade): Promise<void> {
+    const [, socket] = upgrade;
+    const { node } = this.member;
+    socket.on('error', () => socket.destroy());
+    await this.#cutLog();
+    if (!this.isServing) socket.destroy();
+    else
+      this.#accept<StandbyInstruction, VersionedReport>(upgrade, (channel) => {
+        const checkAgain = serveStandby(channel, this.registrar, (version) => this.#versions.isOutdated(version));
+        node.on('tick', checkAgain);
+        channel.on('close', () => node.off('tick', checkAgain));
+      });
+  }
+
+  /**
+   * Without the first entry, nobody can replay all history, with other code or on another initial state: a member without
+   * a state gets a copy. A cluster of one keeps the entry until another machine comes, as it has no other way to rebuild
+   * a damaged state. Never rejects.
+   */
+  async #cutLog(): Promise<void> {
+    const { node, log } = this.member;
+    if (log.firstIndex() > 1 || node.appliedIndex === 0) return;
+    // A failure ends the member.
+    this.#cuttingLog ??= node.snapshot({ keepEntries: node.appliedIndex - 1 }).catch(() => undefined);
+    await this.#cuttingLog;
+    this.#cuttingLog = null;
   }
 
   #accept<Sent, Received>(upgrade: Upgrade, serve: (channel: Channel<Sent, Received>) => void): void {
@@ -194,7 +289,7 @@ function localMember(
     secrets: [config.secret],
     requiresAuthentication: true,
     header: () => ({ clusterId, memberId: id, raftTerm: node.term, revision: 0 }),
-    protocolRange: () => ({ min: PROTOCOL_MIN, max: PROTOCOL_MAX }),
+    protocolRange: () => ({ min: PROTOCOL_MIN, max: PROTOCOL_MAX, app: ownApp(config) }),
     changeTable: (name, request, limit) => {
       const { kind, codec }: TableCommand = tableCommands[name];
       return node.propose(encodeEntry(kind, codec.encode(request)), limit) as Promise<TableOutcome>;

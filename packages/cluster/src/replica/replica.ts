@@ -1,12 +1,37 @@
 /** The handle of a running replica. Every method that waits rejects with ClusterError. */
 import type { PolicySettings } from '@understudy/membership';
 import type { ReplicaState } from '../state/contracts.js';
+import type { Commands } from '../state/define-state.js';
 
 export interface CallOptions {
   /** Default: 5 seconds and two election timeouts. Until then, a call waits for a leader. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
+
+export interface ProposeOptions extends CallOptions {
+  /**
+   * Names the command, in up to 128 characters. The call is then retried through failovers, for four default timeouts. If
+   * one of the last 50,000 ids is repeated, on any machine, the call returns the first result and applies nothing.
+   */
+  readonly id?: string;
+}
+
+export interface ReadOptions extends CallOptions {
+  /** Reads this member's state without asking the leader. That works without a quorum, and may be stale. */
+  readonly local?: boolean;
+}
+
+export interface ReadyOptions extends CallOptions {
+  /** Also waits until the leader has confirmed that any one machine may stop. */
+  readonly forRollout?: boolean;
+}
+
+/**
+ * `signal` is aborted when this machine learns that it no longer leads. `term` is higher for each later leader: pass it
+ * to other systems as a fencing number, since a paused leader learns of its successor late.
+ */
+export type LeaderWork = (leadership: { readonly signal: AbortSignal; readonly term: number }) => unknown;
 
 /** A voter has the log and votes; a learner has the log; a standby has neither, and forwards proposals. */
 export type Role = 'voter' | 'learner' | 'standby';
@@ -44,6 +69,35 @@ export interface ReplicaStatus {
   readonly logEnd: { readonly term: number; readonly index: number } | null;
 }
 
+/** The result of a comparison in which the members did not agree. */
+export interface StateDifference {
+  /** The URLs of the members that agree with no majority. */
+  readonly members: readonly string[];
+  /** Those of them that serve no reads or results, and do not lead. */
+  readonly outvoted: readonly string[];
+  /** The last index at which they agreed; 0 if no comparison has found them equal. */
+  readonly agreedIndex: number;
+  /** False for a state without `digest()`, whose equal copies may be serialized differently. */
+  readonly isCertain: boolean;
+  readonly text: string;
+}
+
+/** The numbers are 0 unless the machine is a member. */
+export interface DetailedStatus extends ReplicaStatus {
+  /** The URL of the leader; null if none is known. */
+  readonly leader: string | null;
+  readonly term: number;
+  readonly appliedIndex: number;
+  /** The entries that this member knows to be committed, and has not applied. */
+  readonly lag: number;
+  readonly pendingProposals: number;
+  /** How long the last save of the state took; null before the first. */
+  readonly lastSaveMs: number | null;
+  /** The version of the app's rules in force. */
+  readonly version: number;
+  readonly difference: StateDifference | null;
+}
+
 /** An operator's commands. They work on every machine, and the leader refuses those that would endanger the quorum. */
 export interface Members {
   /** Voters, learners and standbys, sorted by URL. */
@@ -56,6 +110,7 @@ export interface Members {
   remove(url: string, options?: CallOptions): Promise<void>;
 }
 
+/** The basic calls. `startReplica` resolves with a `RunningReplica` or a `TypedReplica`, which have more. */
 export interface Replica<State extends ReplicaState = ReplicaState> extends AsyncDisposable {
   readonly url: string;
   readonly members: Members;
@@ -78,4 +133,41 @@ export interface Replica<State extends ReplicaState = ReplicaState> extends Asyn
   leave(options?: CallOptions): Promise<void>;
   /** Hands over leadership, and closes everything. The machine stays a member. Never rejects. */
   stop(): Promise<void>;
+}
+
+/** The calls that do not depend on how commands are encoded. Queries get a `View`. */
+export interface ReplicaCalls<View> extends Omit<Replica, 'propose' | 'read' | 'status' | 'ready'> {
+  status(): DetailedStatus;
+  ready(options?: ReadyOptions): Promise<void>;
+  /** As in `Replica`. The value is not copied: an object of the state stays live, and must not be changed. */
+  read<Value>(query: (state: View) => Value, options?: ReadOptions): Promise<Value>;
+  /**
+   * Yields a copy of the query's value, now and whenever it has changed. A slow consumer gets only the latest one. It ends
+   * with the replica or the signal, and throws what `read` would.
+   */
+  watch<Value>(query: (state: View) => Value, options?: Pick<CallOptions, 'signal'>): AsyncGenerator<Value, void>;
+  /**
+   * Runs `work` each time that this machine becomes the leader. Resolves when the replica has ended or the signal is
+   * aborted, and the work has returned. Rejects if the work throws while this machine leads.
+   */
+  whileLeader(work: LeaderWork, options?: Pick<CallOptions, 'signal'>): Promise<void>;
+}
+
+export interface RunningReplica<State extends ReplicaState = ReplicaState> extends ReplicaCalls<State> {
+  /** As in `Replica`. The result is a copy. */
+  propose(command: Uint8Array, options?: ProposeOptions): Promise<ReturnType<State['apply']>>;
+}
+
+/** A replica of a state from `defineState`. */
+export interface TypedReplica<Data, Functions extends Commands<Data>> extends ReplicaCalls<Data> {
+  /**
+   * Runs the named function on every member, and resolves with a copy of its result. If the function throws, this rejects
+   * with the code `refused`. Without an `id`, the call gets a random one, so it is always retried and applied once.
+   */
+  propose<Name extends keyof Functions & string>(
+    name: Name,
+    ...rest: undefined extends Parameters<Functions[Name]>[1]
+      ? [input?: Parameters<Functions[Name]>[1], options?: ProposeOptions]
+      : [input: Parameters<Functions[Name]>[1], options?: ProposeOptions]
+  ): Promise<ReturnType<Functions[Name]>>;
 }

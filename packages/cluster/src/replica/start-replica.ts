@@ -1,12 +1,23 @@
 /** Connects a replica's port, its machine and its calls. */
 
+import { randomUUID } from 'node:crypto';
+import { EventEmitter } from 'node:events';
 import type { PolicySettings } from '@understudy/membership';
 import { definedSettings } from '@understudy/membership/internal';
+import { linkSignals } from '@understudy/waiting';
 import { toClusterError } from '../channel/to-cluster-error.js';
 import { type Machine, runMachine } from '../machine/run-machine.js';
 import type { StandbyMode } from '../machine/standby-mode.js';
-import { ClusterError } from '../runtime/errors.js';
+import { ClusterError, invalidArgument } from '../runtime/errors.js';
 import type { ReplicaState } from '../state/contracts.js';
+import {
+  type Commands,
+  DefinedState,
+  isDefinition,
+  type StateDefinition,
+  unwrapResult,
+} from '../state/define-state.js';
+import { copyValue } from '../state/values.js';
 import { Calls } from './calls.js';
 import {
   checkedUrl,
@@ -17,38 +28,73 @@ import {
   resolveOptions,
   SYSTEM_ENVIRONMENT,
 } from './options.js';
-import type { CallOptions, Explanation, Members, Replica, ReplicaStatus } from './replica.js';
+import type {
+  CallOptions,
+  DetailedStatus,
+  Explanation,
+  LeaderWork,
+  Members,
+  ProposeOptions,
+  ReadOptions,
+  ReadyOptions,
+  RunningReplica,
+  TypedReplica,
+} from './replica.js';
 import { replicaHost } from './replica-host.js';
 import type { ReplicaDeps, ReplicaMember } from './replica-member.js';
 import { ReplicaPort } from './replica-port.js';
+import { leadWhile, type ReplicaEvents, watchValues } from './subscriptions.js';
 
 const LEAVE_TIMEOUT_MS = 60_000;
+
+const NO_MEMBER: Omit<DetailedStatus, 'waitsFor'> = {
+  role: null,
+  isLeader: false,
+  logEnd: null,
+  leader: null,
+  term: 0,
+  appliedIndex: 0,
+  lag: 0,
+  pendingProposals: 0,
+  lastSaveMs: null,
+  version: 0,
+  difference: null,
+};
+
+type AnyDefinition = StateDefinition<object, Commands<object>>;
 
 /**
  * Starts one machine of a cluster. Depending on its directory and its peers, it bootstraps, joins, stands by or restarts.
  * Resolves when the port and the directory are open, and does not wait for the cluster: see `ready`. If it rejects, with
  * ClusterError, nothing is left open.
  */
-export function startReplica<State extends ReplicaState>(options: ReplicaOptions<State>): Promise<Replica<State>> {
+export function startReplica<Data extends object, Functions extends Commands<Data>>(
+  options: Omit<ReplicaOptions, 'state'> & { readonly state: StateDefinition<Data, Functions> },
+): Promise<TypedReplica<Data, Functions>>;
+/** The same for a state that takes its commands as bytes. */
+export function startReplica<State extends ReplicaState>(
+  options: ReplicaOptions<State>,
+): Promise<RunningReplica<State>>;
+export function startReplica(options: ReplicaOptions): Promise<unknown> {
   return startReplicaOn(SYSTEM_ENVIRONMENT, options);
 }
 
 export async function startReplicaOn<State extends ReplicaState>(
   environment: ReplicaEnvironment,
   options: ReplicaOptions<State>,
-): Promise<Replica<State>> {
+): Promise<RunningReplica<State>> {
   const config = resolveOptions(options, environment);
   const port = new ReplicaPort(config);
   try {
     await port.listen();
-    return await RunningReplica.start(port, config);
+    return await ReplicaHandle.start(port, config);
   } catch (error) {
     port.close();
     throw toClusterError(error);
   }
 }
 
-class RunningReplica<State extends ReplicaState> implements Replica<State> {
+class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State> {
   readonly url: string;
   readonly ended: Promise<void>;
   readonly members: Members = {
@@ -60,13 +106,16 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
   readonly #config: ReplicaConfig;
   readonly #machine: Machine<ReplicaMember<State>>;
   readonly #calls: Calls<State>;
+  readonly #definition: AnyDefinition | null;
+  readonly #events: ReplicaEvents = new EventEmitter();
+  readonly #stopping = new AbortController();
   #endError: ClusterError | null = null;
 
   static async start<State extends ReplicaState>(
     port: ReplicaPort,
     config: ReplicaConfig<State>,
-  ): Promise<Replica<State>> {
-    const replica = new RunningReplica(port, config);
+  ): Promise<RunningReplica<State>> {
+    const replica = new ReplicaHandle(port, config);
     await replica.#machine.started;
     return replica;
   }
@@ -79,38 +128,80 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
       config,
     );
     const deps: ReplicaDeps = { port, askLeader: (request, timeoutMs) => this.#calls.ask(request, { timeoutMs }) };
-    this.#machine = runMachine(replicaHost(deps, config, () => void this.#calls.disconnect()));
+    this.#definition = isDefinition(config.state) ? config.state : null;
+    this.#events.setMaxListeners(0).on('leader', () => void this.#calls.disconnect());
+    this.#machine = runMachine(replicaHost(deps, config, this.#events));
     this.ended = this.#machine.ended.then((end) => {
       void this.#calls.disconnect();
       port.close();
       this.#endError =
         end.kind === 'failed' ? toClusterError(end.error) : new ClusterError('stopped', 'this replica has stopped');
+      this.#stopping.abort();
       if (end.kind === 'failed') throw this.#endError;
     });
   }
 
-  status(): ReplicaStatus {
+  status(): DetailedStatus {
     const { mode } = this.#machine;
     if (mode?.kind === 'peer') return mode.status();
-    if (mode?.kind === 'standby')
-      return { role: 'standby', isLeader: false, waitsFor: whyUnregistered(mode, this.#config), logEnd: null };
-    const waitsFor = mode?.waitsFor ?? this.#endError?.message ?? 'this machine is changing its role';
-    return { role: null, isLeader: false, waitsFor, logEnd: null };
+    if (mode?.kind !== 'standby')
+      return {
+        ...NO_MEMBER,
+        waitsFor: mode?.waitsFor ?? this.#endError?.message ?? 'this machine is changing its role',
+      };
+    const { cluster, registered } = mode.loop;
+    const leader = cluster?.members.find(({ id }) => registered && id === cluster.leaderId)?.peerUrls[0] ?? null;
+    return { ...NO_MEMBER, role: 'standby', leader, waitsFor: whyUnregistered(mode, this.#config) };
   }
 
-  ready(options?: CallOptions): Promise<void> {
-    return this.#calls.retry({ ...options, timeoutMs: options?.timeoutMs ?? MAX_INTEGER }, true, async () => {
-      const { waitsFor } = this.status();
+  ready(options?: ReadyOptions): Promise<void> {
+    let waitsFor: string | null = null;
+    return this.#calls.retry({ ...options, timeoutMs: options?.timeoutMs ?? MAX_INTEGER }, true, async (leftMs) => {
+      waitsFor =
+        this.status().waitsFor ?? (options?.forRollout ? await this.#calls.whyNoVoterMayStop(leftMs, waitsFor) : null);
       if (waitsFor !== null) throw new ClusterError('unavailable', waitsFor);
     });
   }
 
-  propose(command: Uint8Array, options?: CallOptions): Promise<ReturnType<State['apply']>> {
-    return this.#calls.propose(command, options) as Promise<ReturnType<State['apply']>>;
+  /** Takes the arguments of `RunningReplica` or of `TypedReplica`, as the state requires. */
+  propose(command: Uint8Array | string, second?: unknown, third?: ProposeOptions): Promise<ReturnType<State['apply']>> {
+    const result =
+      this.#definition === null
+        ? this.#calls.propose(command as Uint8Array, second as ProposeOptions | undefined)
+        : this.#proposeNamed(this.#definition, command as string, second, third);
+    return result as Promise<ReturnType<State['apply']>>;
   }
 
-  read<Value>(query: (state: State) => Value, options?: CallOptions): Promise<Value> {
-    return this.#calls.read(query, options);
+  async read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value> {
+    checkFunction('query', query);
+    return this.#calls.read(
+      (state) => query(this.#definition && state instanceof DefinedState ? state.data : state),
+      options,
+    );
+  }
+
+  async *watch<Value>(
+    query: (state: State) => Value,
+    options?: Pick<CallOptions, 'signal'>,
+  ): AsyncGenerator<Value, void> {
+    checkFunction('query', query);
+    const { signal, abort, unlink } = linkSignals(this.#stopping.signal, options?.signal);
+    const read = (local: boolean) =>
+      this.read((state) => copyValue(query(state)), { local, signal, timeoutMs: MAX_INTEGER });
+    try {
+      yield* watchValues(this.#events, read, signal);
+      if (this.#endError !== null && this.#endError.code !== 'stopped') throw this.#endError;
+    } finally {
+      abort();
+      unlink();
+    }
+  }
+
+  async whileLeader(work: LeaderWork, options?: Pick<CallOptions, 'signal'>): Promise<void> {
+    checkFunction('work', work);
+    const { signal, unlink } = linkSignals(this.#stopping.signal, options?.signal);
+    const member = () => (this.#machine.mode?.kind === 'peer' ? this.#machine.mode : null);
+    await leadWhile(this.#events, member, work, signal).finally(unlink);
   }
 
   explain(options?: CallOptions): Promise<Explanation> {
@@ -134,6 +225,7 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
 
   async stop(): Promise<void> {
     this.#endError ??= new ClusterError('stopped', 'this replica is stopping');
+    this.#stopping.abort();
     this.#machine.stop();
     await this.#machine.ended;
     await this.#calls.disconnect();
@@ -141,6 +233,16 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  async #proposeNamed(
+    { encode }: AnyDefinition,
+    name: string,
+    input: unknown,
+    options?: ProposeOptions,
+  ): Promise<unknown> {
+    const id = options?.id ?? randomUUID();
+    return unwrapResult(await this.#calls.propose(encode(name, input as never), { ...options, id }, name));
   }
 
   /** Resolves if the machine is not a member, and may stop. */
@@ -162,6 +264,10 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
   async #change(kind: 'add-learner' | 'promote' | 'remove', url: string, options?: CallOptions): Promise<void> {
     await this.#calls.ask({ kind, url: checkedUrl('url', url) }, options);
   }
+}
+
+function checkFunction(name: string, value: unknown): void {
+  if (typeof value !== 'function') throw invalidArgument(name, 'must be a function');
 }
 
 function whyUnregistered({ loop }: StandbyMode, { url, peers }: ReplicaConfig): string | null {

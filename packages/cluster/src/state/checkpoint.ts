@@ -7,8 +7,12 @@ import { AutomationTable } from '../tables/automation-table.js';
 import { type ClusterTables, tableOf } from '../tables/conf-changes.js';
 import { MemberTable } from '../tables/member-table.js';
 import { StandbyTable } from '../tables/standby-table.js';
+import { AppliedIds, type SavedIds } from './applied-ids.js';
+import { Comparison, type SavedComparison } from './comparison.js';
 
 const FORMAT = 1;
+/** Once the state has a version or an id, earlier releases must not open it. */
+const FORMAT_SINCE_VERSION_6 = 2;
 /** The tables follow the rules of this cluster version. */
 const CLUSTER_VERSION = 5;
 
@@ -16,6 +20,10 @@ interface Checkpoint {
   readonly meta: SnapshotMeta;
   /** Key and value of each row, in base64. */
   readonly rows: readonly [string, string][];
+  /** Earlier releases ignore it. */
+  readonly comparison?: SavedComparison;
+  readonly appVersion?: number;
+  readonly ids?: SavedIds;
 }
 
 const EMPTY: Checkpoint = { meta: { index: 0, term: 0, confState: EMPTY_CONF_STATE }, rows: [] };
@@ -24,12 +32,21 @@ export class CheckpointTables implements ClusterTables {
   readonly members = new MemberTable();
   readonly ladder = new AutomationTable();
   readonly standbys = new StandbyTable();
+  readonly comparison: Comparison;
+  readonly ids: AppliedIds;
+  /** The version of the app's rules in force. It never falls. */
+  appVersion: number;
   /** The position of the checkpoint from which the tables were loaded. */
   readonly loadedAt: SnapshotMeta;
   readonly #rows: Map<string, string>;
 
   constructor(checkpoint: Uint8Array | null) {
-    const { meta, rows } = checkpoint ? (readVersioned(checkpoint, FORMAT, 'the checkpoint') as Checkpoint) : EMPTY;
+    const format = checkpoint?.[0] === FORMAT ? FORMAT : FORMAT_SINCE_VERSION_6;
+    const saved = checkpoint ? (readVersioned(checkpoint, format, 'the checkpoint') as Checkpoint) : EMPTY;
+    const { meta, rows } = saved;
+    this.comparison = new Comparison(saved.comparison);
+    this.ids = new AppliedIds(saved.ids);
+    this.appVersion = saved.appVersion ?? 0;
     this.loadedAt = meta;
     this.#rows = new Map(rows);
     this.ladder.raiseVersion(CLUSTER_VERSION);
@@ -37,12 +54,19 @@ export class CheckpointTables implements ClusterTables {
       this.#load({ key: Buffer.from(key, 'base64'), value: Buffer.from(value, 'base64') });
   }
 
+  /** The cluster reaches version 6 with the first entry that needs it, so other apps can always be downgraded. */
+  get hasVersion6(): boolean {
+    return this.appVersion > 0 || !this.ids.isEmpty;
+  }
+
   encode(meta: SnapshotMeta): Uint8Array {
     for (const write of [this.members, this.ladder, this.standbys].flatMap((table) => table.takeWrites())) {
       if (write.type === 'put') this.#rows.set(base64(write.key), base64(write.value));
       else this.#rows.delete(base64(write.key));
     }
-    return withVersion(FORMAT, { meta, rows: [...this.#rows] } satisfies Checkpoint);
+    const saved: Checkpoint = { meta, rows: [...this.#rows], comparison: this.comparison.save() };
+    if (!this.hasVersion6) return withVersion(FORMAT, saved);
+    return withVersion(FORMAT_SINCE_VERSION_6, { ...saved, appVersion: this.appVersion, ids: this.ids.save() });
   }
 
   #load(row: StoreRecord): void {

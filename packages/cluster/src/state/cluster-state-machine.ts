@@ -1,6 +1,6 @@
 /**
- * The state machine of a replica: the user's state and the cluster's tables. The last byte of an entry is the kind of a
- * table command, or 0 for a command of the user. Commits, backups and installs run one at a time.
+ * The state machine of a replica: the user's state and the cluster's tables. Commits, backups and installs run one at a
+ * time. The proposer of a user's command sets `local`, and gets a copy of the result.
  */
 
 import { EventEmitter } from 'node:events';
@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import type { Command, StagedSnapshot, StateMachine, StateSnapshot } from '@understudy/raft-node';
 import { type Disk, systemDisk } from '@understudy/store';
+import { ClusterError } from '../runtime/errors.js';
 import type { AutomationTable } from '../tables/automation-table.js';
 import { applyChange, type ClusterTables } from '../tables/conf-changes.js';
 import type { MemberState } from '../tables/member-state.js';
@@ -15,22 +16,43 @@ import type { MemberTable } from '../tables/member-table.js';
 import type { StandbyTable } from '../tables/standby-table.js';
 import { type TableCommand, tableCommands } from '../tables/table-commands.js';
 import { CheckpointTables } from './checkpoint.js';
+import type { Comparison, ComparisonStep } from './comparison.js';
 import type { DatabaseState, ReplicaState, StateFactory } from './contracts.js';
+import { decodeIdentified, IDENTIFIED_COMMAND, RAISE_VERSION, USER_COMMAND } from './entries.js';
+import { applyIdentified } from './identified-command.js';
+import { MemoryDatabase } from './memory-database.js';
 import { type OpenedState, openDatabase } from './open-database.js';
 import { SnapshotFiles } from './snapshot-files.js';
-
-export const USER_COMMAND = 0;
+import { copyValue } from './values.js';
+import { refuseOlderCode, writeVersionFile } from './version-file.js';
 
 const BY_KIND = new Map<number, TableCommand>(Object.values(tableCommands).map((command) => [command.kind, command]));
 
-export function encodeEntry(kind: number, request: Uint8Array): Uint8Array {
-  const entry = Buffer.allocUnsafe(request.length + 1);
-  entry.set(request);
-  entry[request.length] = kind;
-  return entry;
+/** About what the log stores for an entry beside its command. */
+const ENTRY_OVERHEAD_BYTES = 32;
+
+type Events = Record<keyof ClusterTables, []> & {
+  failure: [Error];
+  /** The user's state may have changed. Emitted during the turn. */
+  changed: [];
+  /** Emitted while the state is that of this index, which the members compare. */
+  compare: [index: number];
+};
+
+interface Owner {
+  readonly memberId: number;
+  /** The version of the app's code. */
+  readonly version: number;
 }
 
-type Events = Record<keyof ClusterTables, []> & { failure: [Error] };
+/** For work on a stopped member, which applies no command. */
+const NO_OWNER: Owner = { memberId: 0, version: Number.POSITIVE_INFINITY };
+
+interface StateParts<State> extends OpenedState<State> {
+  readonly owner: Owner;
+  readonly snapshots: SnapshotFiles;
+  readonly markVersion: (version: number) => Promise<void>;
+}
 
 export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   extends EventEmitter<Events>
@@ -41,19 +63,29 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   applied: SnapshotMeta;
   /** For the check of the disk. */
   isCommitting = false;
+  /** How long the last commit took, and how long it blocked the event loop; null before the first. */
+  lastSave: { readonly durationMs: number; readonly blockedMs: number } | null = null;
+  /** The last entry that changed the user's state or a member. */
+  changedIndex = 0;
+  readonly #owner: Owner;
+  readonly #markVersion: StateParts<State>['markVersion'];
   readonly #state: State;
   readonly #database: DatabaseState;
   readonly #snapshots: SnapshotFiles;
   #tables: CheckpointTables;
   /** Never rejects. */
   #queue: Promise<unknown> = Promise.resolve();
+  /** The size of the entries since the last commit began; Infinity if the next start should find one of them applied. */
+  #unsavedBytes = 0;
   #isInstalling = false;
   #isClosed = false;
   /** Set once the user's state may not match `applied`. It is never committed or read again. */
   #failure: Error | null = null;
 
-  private constructor({ state, database }: OpenedState<State>, snapshots: SnapshotFiles, tables: CheckpointTables) {
+  private constructor({ state, database, snapshots, owner, markVersion }: StateParts<State>, tables: CheckpointTables) {
     super();
+    this.#owner = owner;
+    this.#markVersion = markVersion;
     this.#state = state;
     this.#database = database;
     this.#snapshots = snapshots;
@@ -66,11 +98,15 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     factory: StateFactory<State>,
     folder: string,
     disk: Disk = systemDisk,
+    owner = NO_OWNER,
   ): Promise<ClusterStateMachine<State>> {
     const snapshots = await SnapshotFiles.open(join(folder, 'snapshots'), disk);
     const opened = await openDatabase(factory, join(folder, 'data'), disk);
     try {
-      return new ClusterStateMachine(opened, snapshots, new CheckpointTables(await opened.database.checkpoint()));
+      const tables = new CheckpointTables(await opened.database.checkpoint());
+      refuseOlderCode(owner.version, tables.appVersion);
+      const markVersion = (version: number): Promise<void> => writeVersionFile(folder, disk, version);
+      return new ClusterStateMachine({ ...opened, snapshots, owner, markVersion }, tables);
     } catch (error) {
       await opened.database.close();
       throw error;
@@ -93,6 +129,29 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     return this.ladder.version;
   }
 
+  get appVersion(): number {
+    return this.#tables.appVersion;
+  }
+
+  /** The highest version of the app that every member has published. */
+  get commonAppVersion(): number {
+    const versions = this.members.list().map(({ protocol }) => protocol?.app?.version ?? 0);
+    return versions.length === 0 ? 0 : Math.min(...versions);
+  }
+
+  get hasVersion6(): boolean {
+    return this.#tables.hasVersion6;
+  }
+
+  get comparison(): Comparison {
+    return this.#tables.comparison;
+  }
+
+  /** This state differs from that of a majority, so nothing of it may leave this member. */
+  get isOutvoted(): boolean {
+    return this.comparison.isOutvoted(this.#owner.memberId);
+  }
+
   get confState(): ConfState {
     return this.applied.confState;
   }
@@ -102,16 +161,17 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     return this.#isInstalling || this.#isClosed || this.#failure !== null ? null : this.#state;
   }
 
-  apply({ index, term, data }: Command<unknown>): unknown {
+  apply({ index, term, data, local }: Command<unknown>): unknown {
     const kind = data[data.length - 1] as number;
     // A copy, since the log keeps the entry. It comes from Node's pool: the allocator would cost more than the rest.
     const request = Buffer.allocUnsafe(data.length - 1);
     request.set(data.subarray(0, -1));
+    this.#unsavedBytes += data.length + ENTRY_OVERHEAD_BYTES;
     try {
-      if (kind !== USER_COMMAND) return this.#changeTable(kind, request, term);
-      const result = this.#database.apply({ index, data: request });
-      if (result instanceof Promise) throw new TypeError('apply must be synchronous, but returned a promise');
-      return result;
+      if (kind === RAISE_VERSION) return this.#raiseVersion(Number(request.toString()));
+      if (kind !== USER_COMMAND && kind !== IDENTIFIED_COMMAND) return this.#changeTable(kind, request, index, term);
+      const result = kind === USER_COMMAND ? this.#applyCommand(index, request) : this.#applyIdentified(index, request);
+      return local === undefined ? result : this.#forCaller(result);
     } catch (error) {
       throw this.#failed(error);
     }
@@ -120,11 +180,18 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   applyConfChange(change: ConfChange | null, { index, term, confState }: SnapshotMeta): void {
     if (change !== null) applyChange(change, this.#tables, confState);
     this.applied = { index, term, confState };
+    this.#membersChanged(index);
     this.#announce('members');
   }
 
   appliedTo(index: number, term: number): void {
     this.applied = { index, term, confState: this.confState };
+    this.emit('changed');
+  }
+
+  /** A save of a state in memory costs its whole size, and the log is durable meanwhile. */
+  isFlushDue(): boolean {
+    return !(this.#database instanceof MemoryDatabase) || this.#unsavedBytes >= this.#database.savedBytes;
   }
 
   flush(done: (error: Error | null, durable: SnapshotMeta | null) => void): void {
@@ -132,7 +199,10 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   }
 
   openSnapshot(done: (error: Error | null, snapshot: StateSnapshot | null) => void): void {
-    this.#enqueue(async () => this.#snapshots.make(await this.#commit(), (file) => this.#database.backup(file)), done);
+    this.#enqueue(async () => {
+      if (this.isOutvoted) throw outvotedError('not-applied');
+      return this.#snapshots.make(await this.#commit(), (file) => this.#database.backup(file));
+    }, done);
   }
 
   stageSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>): Promise<StagedSnapshot> {
@@ -159,12 +229,76 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     await this.#database.close();
   }
 
-  #changeTable(kind: number, request: Uint8Array, term: number): object {
+  #applyCommand(index: number, data: Uint8Array): unknown {
+    this.changedIndex = index;
+    try {
+      const result = this.#database.apply({ index, data, version: this.appVersion });
+      if (result instanceof Promise) throw new TypeError('apply must be synchronous, but returned a promise');
+      return result;
+    } catch (cause) {
+      const text = `apply failed at index ${index}: ${cause instanceof Error ? cause.message : String(cause)}`;
+      throw new ClusterError('failed', text, { cause, outcome: 'unknown' });
+    }
+  }
+
+  #applyIdentified(index: number, request: Buffer): unknown {
+    const { header, data } = decodeIdentified(request);
+    return applyIdentified(this.#tables, header, index, () => this.#applyCommand(index, data));
+  }
+
+  /** The caller is answered after further commands, which may change the objects in its result. */
+  #forCaller(result: unknown): unknown {
+    if (this.isOutvoted) return rejection(outvotedError('unknown'));
+    try {
+      return copyValue(result);
+    } catch (cause) {
+      return rejection(
+        new ClusterError('failed', `the result cannot be copied: ${String(cause)}`, { cause, outcome: 'unknown' }),
+      );
+    }
+  }
+
+  #raiseVersion(version: number): void {
+    // A member may have been added or downgraded since the leader proposed this.
+    if (version <= this.appVersion || version > this.commonAppVersion) return;
+    this.#enqueue(
+      () => this.#markVersion(version),
+      (error) => error && this.emit('failure', error),
+    );
+    refuseOlderCode(this.#owner.version, version);
+    this.#tables.appVersion = version;
+  }
+
+  #changeTable(kind: number, bytes: Uint8Array, index: number, term: number): unknown {
     const command = BY_KIND.get(kind);
     if (command === undefined)
       throw new Error(`the log has a command of kind ${kind}, which this release does not know`);
+    const request = command.codec.decode(bytes);
+    if ('comparison' in request) return this.#compare(request.comparison as ComparisonStep, index);
     this.#announce(command.table);
-    return command.apply(command.codec.decode(request), this.#tables, { term });
+    const outcome = command.apply(request, this.#tables, { term });
+    if (command.table === 'members') this.#membersChanged(index);
+    // The identity check of a start asks the machines that the saved tables name.
+    if (command.table !== 'ladder') this.#unsavedBytes = Number.POSITIVE_INFINITY;
+    return outcome;
+  }
+
+  #compare(step: ComparisonStep, index: number): void {
+    if (step.kind === 'report') this.comparison.report(step.index, step, this.#comparedIds);
+    else {
+      this.comparison.begin(index, this.confState.voters);
+      this.emit('compare', index);
+    }
+  }
+
+  #membersChanged(index: number): void {
+    this.changedIndex = index;
+    this.comparison.retain(this.#comparedIds);
+  }
+
+  /** A member of an earlier release reports no digest. */
+  get #comparedIds(): number[] {
+    return this.members.list().flatMap(({ id, protocol }) => (protocol?.app ? id : []));
   }
 
   /** After the turn, since listeners propose. */
@@ -183,8 +317,13 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     if (this.#failure !== null) throw this.#failure;
     const meta = this.applied;
     this.isCommitting = true;
+    this.#unsavedBytes = 0;
+    const beganMs = performance.now();
     try {
-      await this.#database.commit(this.#tables.encode(meta));
+      const committed = this.#database.commit(this.#tables.encode(meta));
+      const blockedMs = performance.now() - beganMs;
+      await committed;
+      this.lastSave = { durationMs: performance.now() - beganMs, blockedMs };
       this.durable = meta;
       return meta;
     } catch (error) {
@@ -203,6 +342,8 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
       const { index } = tables.loadedAt;
       if (index !== meta.index)
         throw new Error(`after the install of snapshot ${meta.index}, the checkpoint is that of index ${index}`);
+      if (tables.appVersion > 0) await this.#markVersion(tables.appVersion);
+      refuseOlderCode(this.#owner.version, tables.appVersion);
       this.#tables = tables;
       this.durable = tables.loadedAt;
       this.applied = tables.loadedAt;
@@ -213,10 +354,21 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     }
     await this.#snapshots.discard();
     for (const table of ['ladder', 'standbys', 'members'] as const) this.#announce(table);
+    this.emit('changed');
   }
 
   #failed(cause: unknown): Error {
     this.#failure ??= cause instanceof Error ? cause : new Error(String(cause), { cause });
     return this.#failure;
   }
+}
+
+function outvotedError(outcome: ClusterError['outcome']): ClusterError {
+  return new ClusterError('unavailable', "this member's state differs from that of a majority", { outcome });
+}
+
+/** The node resolves the caller's promise with this, which rejects it. A throw would fail the member instead. */
+function rejection(error: Error): object {
+  // biome-ignore lint/suspicious/noThenProperty: it is meant to be adopted by a promise
+  return { then: (_resolve: unknown, reject: (error: Error) => void) => reject(error) };
 }

@@ -5,19 +5,29 @@ export interface LoggedCommand {
   readonly index: number;
   /** The bytes that were proposed. `apply` may keep or change them. Like any `Buffer`, they may be part of a larger `buffer`. */
   readonly data: Uint8Array;
+  /**
+   * The version of the app's rules that is in force for this command, the same on every member. A replica always sets
+   * it; see the option `version`.
+   */
+  readonly version?: number;
 }
 
-/** A state that fits in memory. All of it is written to disk every few seconds, so it suits megabytes, not gigabytes. */
+/** A state that fits in memory. All of it is written to disk whenever the log has grown by its size. */
 export interface MemoryState<Result = unknown> {
   /**
    * Must be synchronous and deterministic. For an invalid command, return a result that says so: a throw stops every
-   * member. The result must survive `structuredClone`, since a standby gets a copy.
+   * member. The result must survive `structuredClone`, since the caller gets a copy.
    */
   apply(command: LoggedCommand): Result;
   /** Returns the whole state. */
   serialize(): Uint8Array;
   /** Replaces the whole state by what `serialize` returned, here or on another member. */
   restore(bytes: Uint8Array): void;
+  /**
+   * Returns a value that is equal for equal states, however they came about. With it, a member that differs from a
+   * majority stops serving. Without it, members compare what `serialize` returns, and only report a difference.
+   */
+  digest?(): string | Uint8Array;
 }
 
 /**
@@ -37,6 +47,8 @@ export interface DatabaseState<Result = unknown> {
   install(file: string): void | Promise<void>;
   /** Discards what is not committed. */
   close(): void | Promise<void>;
+  /** As in `MemoryState`; it covers uncommitted changes, but not the checkpoint. Without it, members are not compared. */
+  digest?(): string | Uint8Array;
 }
 
 export type ReplicaState = MemoryState | DatabaseState;

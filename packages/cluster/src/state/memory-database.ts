@@ -12,6 +12,8 @@ const LENGTH_AT = 4;
 const HEADER_BYTES = 8;
 
 export class MemoryDatabase implements DatabaseState {
+  /** The size of the file. */
+  savedBytes = 0;
   readonly #state: MemoryState;
   readonly #file: string;
   readonly #disk: Disk;
@@ -45,6 +47,7 @@ export class MemoryDatabase implements DatabaseState {
     image.writeUInt32LE(crc32c(image.subarray(LENGTH_AT)));
     await this.#disk.write(this.#file, image, { sync: true });
     this.#checkpoint = checkpoint;
+    this.savedBytes = image.length;
   }
 
   checkpoint(): Uint8Array | null {
@@ -76,6 +79,7 @@ export class MemoryDatabase implements DatabaseState {
     const end = HEADER_BYTES + image.readUInt32LE(LENGTH_AT);
     this.#state.restore(image.subarray(end));
     this.#checkpoint = Buffer.from(image.subarray(HEADER_BYTES, end));
+    this.savedBytes = image.length;
     return true;
   }
 }

@@ -1,0 +1,96 @@
+/**
+ * The ids of the latest commands, with their results, so that a retry is applied once. Dissertation, section 6.3. Which
+ * ids are kept decides what is applied, so it depends on their number alone: the size of a result may vary with Node.
+ */
+
+import { deserialize, serialize } from 'node:v8';
+
+/** Part of the format: all members must forget an id at the same entry. */
+export const MAX_IDS = 50_000;
+export const MAX_RESULT_CHARACTERS = 8 * 1024 * 1024;
+
+/** A number stands for itself, a string is a structured clone in base64, and null is a result that is not kept. */
+type Row = [id: string, index: number, result: number | string | null];
+
+export interface SavedIds {
+  readonly forgottenIndex: number;
+  /** The oldest first. */
+  readonly rows: readonly Row[];
+}
+
+export class AppliedIds {
+  /** The last command whose id was dropped; every later one is known. */
+  forgottenIndex: number;
+  readonly #byId = new Map<string, Row>();
+  /** Row number n is at n % MAX_IDS. */
+  readonly #ring: Row[] = [];
+  /** count - MAX_IDS <= firstWithResult <= count */
+  #count = 0;
+  #firstWithResult = 0;
+  #characters = 0;
+
+  constructor(saved?: SavedIds) {
+    this.forgottenIndex = saved?.forgottenIndex ?? 0;
+    for (const row of saved?.rows ?? []) this.#append(row);
+  }
+
+  get isEmpty(): boolean {
+    return this.#count === 0;
+  }
+
+  has(id: string): boolean {
+    return this.#byId.has(id);
+  }
+
+  /** Returns a new copy; null if the result is not kept. */
+  resultOf(id: string): { readonly value: unknown } | null {
+    const result = this.#byId.get(id)?.[2] ?? null;
+    if (result === null) return null;
+    return { value: typeof result === 'number' ? result : deserialize(Buffer.from(result, 'base64')) };
+  }
+
+  add(id: string, index: number, result: unknown): void {
+    this.#append([id, index, encodeResult(result)]);
+  }
+
+  save(): SavedIds {
+    const oldest = this.#count % MAX_IDS;
+    return { forgottenIndex: this.forgottenIndex, rows: this.#ring.slice(oldest).concat(this.#ring.slice(0, oldest)) };
+  }
+
+  #append(row: Row): void {
+    const oldest = this.#ring[this.#count % MAX_IDS];
+    if (oldest !== undefined) {
+      if (this.#firstWithResult === this.#count - MAX_IDS) this.#dropResult();
+      this.#byId.delete(oldest[0]);
+      this.forgottenIndex = oldest[1];
+    }
+    this.#ring[this.#count % MAX_IDS] = row;
+    this.#byId.set(row[0], row);
+    this.#count += 1;
+    if (typeof row[2] === 'string') this.#characters += row[2].length;
+    while (this.#characters > MAX_RESULT_CHARACTERS) this.#dropResult();
+  }
+
+  #dropResult(): void {
+    const row = this.#ring[this.#firstWithResult % MAX_IDS] as Row;
+    this.#firstWithResult += 1;
+    if (typeof row[2] !== 'string') return;
+    this.#characters -= row[2].length;
+    row[2] = null;
+  }
+}
+
+const UNDEFINED = serialize(undefined).toString('base64');
+
+function encodeResult(result: unknown): Row[2] {
+  if (result === undefined) return UNDEFINED;
+  if (typeof result === 'number' && Number.isFinite(result)) return result;
+  try {
+    const text = serialize(result).toString('base64');
+    // One result must not displace all others.
+    return text.length <= MAX_RESULT_CHARACTERS / 2 ? text : null;
+  } catch {
+    return null;
+  }
+}

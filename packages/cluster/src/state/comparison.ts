@@ -1,0 +1,123 @@
+/**
+ * The replicated comparison of the members' states. An entry begins a round, each member computes a digest when it applies
+ * that entry, and reports it in another. So every member reaches the same verdict. Pure.
+ */
+
+export interface Digest {
+  readonly hash: string;
+  /** From the state's own `digest()`. Otherwise equal states may have different hashes. */
+  readonly isExact: boolean;
+  /** Names the code that computed it. Other code may describe an equal state differently. */
+  readonly basis: string;
+}
+
+interface Report extends Digest {
+  readonly memberId: number;
+}
+
+export type ComparisonStep =
+  | { readonly kind: 'begin' }
+  | ({ readonly kind: 'report'; readonly index: number } & Report);
+
+export interface Standing {
+  readonly memberId: number;
+  /** The last round in which it agreed with a majority; 0 for none. */
+  readonly agreedIndex: number;
+  /** `outvoted`: its exact digest differed from that of a majority of the voters. That holds until it agrees with one. */
+  readonly verdict: 'agrees' | 'may-differ' | 'differs' | 'outvoted';
+}
+
+interface Round {
+  readonly index: number;
+  readonly voters: readonly number[];
+  readonly reports: Report[];
+}
+
+export interface SavedComparison {
+  readonly round: Round;
+  readonly standings: readonly Standing[];
+}
+
+export class Comparison {
+  #round: Round;
+  readonly #standings: Map<number, Standing>;
+
+  constructor(saved?: SavedComparison) {
+    this.#round = saved?.round ?? { index: 0, voters: [], reports: [] };
+    this.#standings = new Map(saved?.standings.map((one) => [one.memberId, one]));
+  }
+
+  /** The index at which the latest round began. */
+  get index(): number {
+    return this.#round.index;
+  }
+
+  get differing(): Standing[] {
+    return [...this.#standings.values()].filter(({ verdict }) => verdict !== 'agrees');
+  }
+
+  /** Another round may change a verdict, even if no state has changed. */
+  get isUnsettled(): boolean {
+    const { differing } = this;
+    if (differing.length > 0) return differing.some(({ verdict }) => verdict === 'outvoted');
+    return this.#round.reports.some((own) => this.#comparableTo(own).some(({ hash }) => hash !== own.hash));
+  }
+
+  isOutvoted(memberId: number): boolean {
+    return this.#standings.get(memberId)?.verdict === 'outvoted';
+  }
+
+  begin(index: number, voters: readonly number[]): void {
+    this.#decide(true);
+    this.#round = { index, voters, reports: [] };
+  }
+
+  /** `memberIds` are those that are expected to report. */
+  report(index: number, report: Report, memberIds: readonly number[]): void {
+    const { reports } = this.#round;
+    const hasReported = (id: number): boolean => reports.some(({ memberId }) => memberId === id);
+    if (index !== this.index || hasReported(report.memberId) || !memberIds.includes(report.memberId)) return;
+    reports.push(report);
+    this.#decide(memberIds.every(hasReported));
+  }
+
+  /** Forgets all other members. */
+  retain(memberIds: readonly number[]): void {
+    for (const id of this.#standings.keys()) if (!memberIds.includes(id)) this.#standings.delete(id);
+    this.#round = {
+      ...this.#round,
+      reports: this.#round.reports.filter(({ memberId }) => memberIds.includes(memberId)),
+    };
+  }
+
+  save(): SavedComparison {
+    return { round: this.#round, standings: [...this.#standings.values()] };
+  }
+
+  /** Until the round `isOver`, a majority may still form. */
+  #decide(isOver: boolean): void {
+    for (const own of this.#round.reports) {
+      const { memberId } = own;
+      const verdict = this.#verdictOn(own, isOver);
+      if (verdict === null) continue;
+      const agreedIndex = verdict === 'agrees' ? this.index : (this.#standings.get(memberId)?.agreedIndex ?? 0);
+      this.#standings.set(memberId, { memberId, agreedIndex, verdict });
+    }
+  }
+
+  /** Null if the former verdict stays. */
+  #verdictOn(own: Report, isOver: boolean): Standing['verdict'] | null {
+    const { voters } = this.#round;
+    const reports = this.#comparableTo(own);
+    const votes = reports.filter(({ memberId }) => voters.includes(memberId));
+    const majority = votes.find(({ hash }) => 2 * votes.filter((vote) => vote.hash === hash).length > voters.length);
+    if (majority?.hash === own.hash) return 'agrees';
+    if (majority !== undefined) return own.isExact ? 'outvoted' : 'may-differ';
+    if (!isOver || this.isOutvoted(own.memberId) || reports.every(({ hash }) => hash === own.hash)) return null;
+    return own.isExact ? 'differs' : 'may-differ';
+  }
+
+  #comparableTo(own: Report): Report[] {
+    return this.#round.reports.filter(({ basis, isExact }) => basis === own.basis && isExact === own.isExact);
+  }
+}
