@@ -12,8 +12,9 @@ import { hashOf } from '../state/values.js';
 import type { ReplicaConfig } from './options.js';
 import type { StateDifference } from './replica.js';
 
-/** The time between two rounds, unless digests are slow. */
+/** The shorter of these is the time between two rounds, unless digests are slow. */
 const ROUND_MS = 10_000;
+const ROUND_HEARTBEATS = 100;
 /** Digests take at most this share of a member's time. */
 const MAX_SHARE = 0.01;
 
@@ -83,7 +84,8 @@ export class StateChecks {
     if (readable === null || methodOf(readable) === null || confState.votersOutgoing.length > 0) return false;
     // The state may have grown since the last digest.
     const costMs = Math.max(this.#digestMs, methodOf(readable) === 'serialize' ? (lastSave?.blockedMs ?? 0) : 0);
-    if (performance.now() - this.#roundAtMs < Math.max(ROUND_MS, costMs / MAX_SHARE)) return false;
+    const usualMs = Math.min(ROUND_MS, ROUND_HEARTBEATS * this.#config.heartbeatIntervalMs);
+    if (performance.now() - this.#roundAtMs < Math.max(usualMs, costMs / MAX_SHARE)) return false;
     const hasSubject = members.list().length > 1 || comparison.differing.length > 0;
     return hasSubject && (changedIndex > comparison.index || comparison.isUnsettled);
   }

@@ -1,0 +1,83 @@
+import { expect, it } from 'vitest';
+import { defineState } from '../src/index.js';
+import { canonicalText, copyValue } from '../src/state/values.js';
+
+it('a copy equals its value, and shares nothing with it', () => {
+  class Account {
+    owners = ['a'];
+  }
+  const create = () => ({
+    account: new Account(),
+    bytes: Buffer.from('b'),
+    map: new Map([['k', { n: 1 }]]),
+    set: new Set([[1]]),
+    at: new Date(5),
+    error: Object.assign(new RangeError('no'), { code: 'E' }),
+    parsed: JSON.parse('{"__proto__": {"n": 1}}'),
+  });
+  const value = create();
+  const copy = copyValue(value);
+  value.account.owners.pop();
+  value.bytes.fill(0);
+  for (const item of value.map.values()) item.n = 2;
+  for (const item of value.set) item.pop();
+  value.at.setTime(6);
+  expect(copy).toStrictEqual(create());
+});
+
+it('a cycle is copied, but has no digest', () => {
+  const list: unknown[] = [];
+  list.push(list);
+  const copy = copyValue(list);
+  expect(copy[0]).toBe(copy);
+  expect(() => canonicalText(list)).toThrow('cycle');
+});
+
+it('a digest ignores the order of keys, and nothing else', () => {
+  const filled = (pairs: [string, number][]) => [Object.fromEntries(pairs), new Map(pairs), new Set(pairs)];
+  expect(canonicalText(filled(Object.entries({ a: 1, b: 2 })))).toBe(
+    canonicalText(filled(Object.entries({ b: 2, a: 1 }))),
+  );
+  const long = 'x'.repeat(1000);
+  const values = [
+    1,
+    '1',
+    1n,
+    null,
+    undefined,
+    [1, 2],
+    [2, 1],
+    ['1,2'],
+    {},
+    new Map(),
+    new Set(),
+    { a: 1 },
+    { a: 2 },
+    new Date(1),
+    new Date(2),
+    Buffer.of(1),
+    Buffer.of(2),
+    [long, 1],
+    [long, 2],
+  ];
+  expect(new Set(values.map((value) => canonicalText(value))).size).toBe(values.length);
+});
+
+it('a saved state gains the fields that newer code adds, but not those that a command has deleted', () => {
+  const commands = { nothing: () => undefined };
+  const old = defineState({ initial: { kept: 1, deleted: 1 }, commands })();
+  Reflect.deleteProperty(old.data, 'deleted');
+  const upgraded = defineState({ initial: { kept: 2, deleted: 2, added: 2 }, commands })();
+  upgraded.restore(old.serialize());
+  expect(upgraded.data).toEqual({ kept: 1, added: 2 });
+});
+
+it.each([
+  [{ initial: 0, commands: { a() {} } }, 'initial: must be an object'],
+  [{ initial: { a: new (class Own {})() }, commands: { a() {} } }, 'your own classes'],
+  [{ initial: { a() {} }, commands: { a() {} } }, 'initial: must be plain data'],
+  [{ initial: {}, commands: { async a() {} } }, 'a must be a synchronous function'],
+  [{ initial: {} }, 'commands: must be an object'],
+])('defineState refuses %j', (definition, message) => {
+  expect(() => defineState(definition as never)).toThrow(message);
+});
