@@ -12,6 +12,7 @@ export type {
   ReadOptions,
   ReadyOptions,
   Replica,
+  ReplicaPolicy,
   ReplicaStatus,
   Role,
   RunningReplica,

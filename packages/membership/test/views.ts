@@ -7,11 +7,11 @@ import {
   MemberRole,
   type MemberView,
   type Plan,
-  type Policy,
   plan,
   resolvePolicy,
   type StandbyView,
 } from '../src/index.js';
+import type { SparePolicy } from '../src/internal/index.js';
 
 export const NOW_MS = 1_000_000;
 export const LAST_INDEX = 10_000;
@@ -104,7 +104,7 @@ export function standby(id: number, rest: Partial<StandbyView> = {}): StandbyVie
 /** What a plan does, in short, alarms aside; and its holds as `member reason`. */
 export function planned(
   members: readonly MemberView[],
-  given: Partial<Policy> = {},
+  given: Partial<SparePolicy> = {},
   rest: Partial<ClusterView> = {},
 ): { readonly does: string[]; readonly alarms: string[]; readonly holds: string[]; readonly full: Plan } {
   const full = plan(view(members, rest), policy(given), NOW_MS);
@@ -139,8 +139,8 @@ function inShort(action: Action): string {
   }
 }
 
-export function policy(given: Partial<Policy> = {}): Policy {
+export function policy(given: Partial<SparePolicy> = {}): SparePolicy {
   const result = resolvePolicy(given);
   if (!result.ok) throw new Error(result.text);
-  return result.policy;
+  return { ...result.policy, ...(given.spareLearners && { spareLearners: true }) };
 }

@@ -11,6 +11,7 @@ import {
   parsePolicySettings,
   resolvePolicy,
 } from '@understudy/membership';
+import type { SparePolicy } from '@understudy/membership/internal';
 import type { MemberSettings } from '../member/local-member.js';
 import type { Logger } from '../runtime/logger.js';
 import type { AutomationTable } from '../tables/automation-table.js';
@@ -26,6 +27,14 @@ export type PolicyPreview =
   | { readonly ok: true; readonly settings: PolicySettings; readonly policy: Policy }
   | { readonly ok: false; readonly text: string };
 
+/**
+ * `spareLearners` is stored as null if it is on, and not at all if it is off. A leader of an earlier release keeps an
+ * unknown field that is null. With any other value, it would refuse every change of the policy.
+ */
+export function storedSettings({ spareLearners, ...settings }: Partial<SparePolicy>): PolicySettings {
+  return { ...settings, ...(spareLearners && { spareLearners: null }) };
+}
+
 export class CurrentPolicy {
   readonly #deps: CurrentPolicyDeps;
   readonly #basis: PolicyBasis;
@@ -37,7 +46,7 @@ export class CurrentPolicy {
     const { config } = deps;
     this.#deps = deps;
     this.#basis = { snapshotCount: config.snapshotCount, catchUpEntries: config.catchUpEntries };
-    this.fromFlags = config.policySettings;
+    this.fromFlags = storedSettings(config.policySettings);
   }
 
   get version(): number {
@@ -54,7 +63,12 @@ export class CurrentPolicy {
     const { ladder: table } = this.#deps.state;
     const version = table.policyVersion;
     if (this.#resolved?.table !== table || this.#resolved.version !== version) {
-      this.#resolved = { table, version, policy: this.#resolveSet(this.settings) };
+      const { settings } = this;
+      const policy: SparePolicy = {
+        ...this.#resolveSet(settings),
+        ...('spareLearners' in settings && { spareLearners: true }),
+      };
+      this.#resolved = { table, version, policy };
     }
     return this.#resolved.policy;
   }

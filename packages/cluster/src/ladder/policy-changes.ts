@@ -1,9 +1,10 @@
 /** An operator's changes of the policy: parsed, checked as a whole, and written to the log. */
 
-import type { Policy, PolicySettings } from '@understudy/membership';
+import { formatPolicySettings, type Policy, type PolicySettings } from '@understudy/membership';
+import type { SparePolicy } from '@understudy/membership/internal';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import type { SetPolicy } from '../records/ladder-requests.js';
-import type { CurrentPolicy } from './current-policy.js';
+import { type CurrentPolicy, storedSettings } from './current-policy.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
 
 export type PolicyChange =
@@ -28,8 +29,23 @@ export class PolicyChanges<Call extends TimeLimit = TimeLimit> {
    * `words` have the form `name=value`; the value `default` removes a setting. With `version`, the change is refused if
    * the policy has another one.
    */
-  async setPolicy(words: readonly string[], version: number | null, call: Call): Promise<PolicyChange> {
-    if (words.length === 0) return { ok: false, reason: 'invalid', text: 'no setting is given' };
+  setPolicy(words: readonly string[], version: number | null, call: Call): Promise<PolicyChange> {
+    return this.#change(words, version, call);
+  }
+
+  /** The same for values, including `spareLearners`, which has no text form. */
+  setValues(settings: Partial<SparePolicy>, call: Call): Promise<PolicyChange> {
+    return this.#change(formatPolicySettings(settings), null, call, settings.spareLearners);
+  }
+
+  async #change(
+    words: readonly string[],
+    version: number | null,
+    call: Call,
+    spareLearners?: boolean,
+  ): Promise<PolicyChange> {
+    if (words.length === 0 && spareLearners === undefined)
+      return { ok: false, reason: 'invalid', text: 'no setting is given' };
     const sized = words.some((word) => word.startsWith('activeSize='));
     if (sized && replicasOf(this.#replicaSet) !== null) {
       return { ok: false, reason: 'invalid', text: 'activeSize follows the number of replicas; scale them instead' };
@@ -41,7 +57,8 @@ export class PolicyChanges<Call extends TimeLimit = TimeLimit> {
       const tried = this.#policy.tried(words);
       if (!tried.ok) return { ok: false, reason: 'invalid', text: tried.text };
       const { activeSizeBy: _fixed, ...byOperator } = tried.settings;
-      const after = sized ? byOperator : tried.settings;
+      const parsed = sized ? byOperator : tried.settings;
+      const after = spareLearners === undefined ? parsed : storedSettings({ ...parsed, spareLearners });
       const request = { version: now, ...difference(before, after, now === 0) };
       const outcome = await this.#member.changeTable('setPolicy', request, call);
       if (outcome.ok) return { ok: true };

@@ -44,7 +44,7 @@ export interface StandbyInstruction {
   configIndex: number;
   /** 0 if none is known. */
   leader: number;
-  policy: { activeSize: number; syncIntervalMs: number; removeDelayMs: number } | undefined;
+  policy: { activeSize: number; syncIntervalMs: number; removeDelayMs: number; spareLearners?: boolean } | undefined;
   /** The time until the next report. */
   nextCheckMs: number;
   /** The standby may be activated at any moment. */

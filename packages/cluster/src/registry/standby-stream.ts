@@ -1,6 +1,7 @@
 /** The stream of one machine to this member: what the machine has proved on it, and the instructions that it gets. */
 
-import { type Policy, type StandbyView, standbyCheckIntervalMs } from '@understudy/membership';
+import { type StandbyView, standbyCheckIntervalMs } from '@understudy/membership';
+import type { SparePolicy } from '@understudy/membership/internal';
 import type { KeptData } from '../identity/set-aside-data.js';
 import type { LocalMember } from '../member/local-member.js';
 import { newChallenge, provesAny, splitProofs } from '../peers/secret-proof.js';
@@ -53,7 +54,7 @@ export class StandbyStream {
 }
 
 /** The cluster as it is now, and when to report next. `standby` is undefined if the machine is not registered. */
-export function instructionFor(member: LocalMember, policy: Policy, standby?: StandbyView): StandbyInstruction {
+export function instructionFor(member: LocalMember, policy: SparePolicy, standby?: StandbyView): StandbyInstruction {
   const { state, node, clusterId } = member;
   return {
     header: member.header(),
@@ -67,6 +68,7 @@ export function instructionFor(member: LocalMember, policy: Policy, standby?: St
       activeSize: policy.activeSize === 'auto' ? 0 : policy.activeSize,
       syncIntervalMs: policy.standbySyncIntervalMs,
       removeDelayMs: policy.removeDelayMs,
+      ...(policy.spareLearners && { spareLearners: true }),
     },
     nextCheckMs:
       standby === undefined

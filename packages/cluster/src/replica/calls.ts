@@ -66,7 +66,10 @@ export class Calls<State extends ReplicaState> {
   async read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value> {
     const outcome = await this.retry(options, true, async (timeoutMs) => {
       const mode = this.#deps.mode();
-      if (mode?.kind === 'standby' && mode.loop.cluster?.members.length) throw standbyError(mode.loop.cluster);
+      if (mode?.kind === 'standby' && mode.loop.cluster?.members.length) {
+        const becomesLearner = mode.loop.spareLearners ?? this.#config.givenPolicy.spareLearners;
+        if (!becomesLearner) throw standbyError(mode.loop.cluster);
+      }
       if (mode?.kind !== 'peer' || !mode.isServing) throw this.#unavailable();
       if (options?.local !== true) await mode.member.node.readBarrier({ timeoutMs });
       const readable = mode.readable();

@@ -4,8 +4,6 @@ import {
   type ClusterView,
   checkRollout,
   failureTolerance,
-  formatPolicySettings,
-  type PolicySettings,
   plan,
   type RolloutQuestion,
   type StandbyView,
@@ -14,14 +12,15 @@ import type { Automation } from '../ladder/automation.js';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import { ClusterError, invalidArgument, unknownMember } from '../runtime/errors.js';
 import { checkedPolicy } from './options.js';
-import type { Explanation, MachineInfo } from './replica.js';
+import type { Explanation, MachineInfo, ReplicaPolicy } from './replica.js';
 import type { StateChecks } from './state-checks.js';
 import type { Versions } from './versions.js';
 
 export type LeaderRequest =
   | { readonly kind: 'list' | 'explain' }
   | { readonly kind: 'add-learner' | 'promote' | 'remove'; readonly url: string }
-  | { readonly kind: 'set-policy'; readonly settings: PolicySettings }
+  /** `set-spares` has `spareLearners`. A leader of an earlier release refuses that kind, and names its release as the cause. */
+  | { readonly kind: 'set-policy' | 'set-spares'; readonly settings: ReplicaPolicy }
   | { readonly kind: 'rollout'; readonly question: RolloutQuestion }
   | { readonly kind: 'leave'; readonly id: number; readonly withinMs: number };
 
@@ -53,10 +52,12 @@ export async function answerAsLeader(leader: Leader, request: LeaderRequest, lim
     }
     case 'remove':
       return commands.remove(idAt(member, request.url), limit);
+    case 'set-spares':
     case 'set-policy': {
       const { activeSizeBy: _by, ...present } = policy.settings;
       checkedPolicy({ ...present, ...request.settings }, member.config);
-      const change = await changes.setPolicy(formatPolicySettings(request.settings), null, limit);
+      if (request.settings.spareLearners) refuseEarlierRelease(member);
+      const change = await changes.setValues(request.settings, limit);
       if (!change.ok) throw invalidArgument('policy', change.text);
       return undefined;
     }
@@ -65,6 +66,13 @@ export async function answerAsLeader(leader: Leader, request: LeaderRequest, lim
     default:
       throw new ClusterError('refused', 'the leader runs an earlier release, which does not know this request');
   }
+}
+
+/** As the leader, such a member would remove the spare learners. */
+function refuseEarlierRelease({ state }: LocalMember): void {
+  const older = state.members.list().find(({ protocol }) => protocol !== null && protocol.app === undefined);
+  if (older === undefined) return;
+  throw new ClusterError('refused', `spareLearners needs all members upgraded: ${older.name} runs an earlier release`);
 }
 
 function idAt({ state }: LocalMember, url: string): number {

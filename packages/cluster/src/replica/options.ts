@@ -5,7 +5,7 @@ import type { Server } from 'node:net';
 import { resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { inspect } from 'node:util';
-import type { PolicyBasis, PolicySettings } from '@understudy/membership';
+import type { PolicyBasis } from '@understudy/membership';
 import { definedSettings, faultOfPolicy } from '@understudy/membership/internal';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { MemberSettings } from '../member/local-member.js';
@@ -14,6 +14,7 @@ import { canonicalUrl, hostOf, isWildcard } from '../net/urls.js';
 import { invalidArgument } from '../runtime/errors.js';
 import type { Logger } from '../runtime/logger.js';
 import type { ReplicaState, StateFactory } from '../state/contracts.js';
+import type { ReplicaPolicy } from './replica.js';
 
 /** Gets the fields of a line and its text; an error is in the field `err`. A pino logger fits, and so does `console`. */
 export type ReplicaLogger = Readonly<
@@ -49,7 +50,7 @@ export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
    */
   readonly version?: number;
   /** The policy of a new cluster; `setPolicy` changes it later. `activeSize`, the number of voters, is 3 by default. */
-  readonly policy?: PolicySettings;
+  readonly policy?: ReplicaPolicy;
   /** For messages. Default: the host and port of `url`. */
   readonly name?: string;
   /** Machines of one zone may fail together, so the leader spreads the voters over zones. */
@@ -89,6 +90,8 @@ export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extend
   readonly secret: Uint8Array;
   readonly state: StateFactory<State>;
   readonly version: number;
+  /** `policySettings` without the default size. */
+  readonly givenPolicy: ReplicaPolicy;
   readonly disk: Disk;
   /** The address to bind. */
   readonly address: { readonly host: string; readonly port: number };
@@ -135,6 +138,7 @@ export function resolveOptions<State extends ReplicaState>(
     snapshotCount: checkedInteger('snapshotEntries', snapshotEntries, 10),
     catchUpEntries: Math.floor(snapshotEntries / 2),
   };
+  const givenPolicy = checkedPolicy(policy, basis);
   const label = name === undefined ? new URL(url).host : checkedLabel('name', name);
   return {
     ...storage,
@@ -142,7 +146,8 @@ export function resolveOptions<State extends ReplicaState>(
     url,
     peers: [...new Set(peers.map((peer) => checkedUrl('peers', peer)))].sort(),
     secret: checkedSecret(secret),
-    policySettings: { activeSize: DEFAULT_VOTERS, ...checkedPolicy(policy, basis) },
+    policySettings: { activeSize: DEFAULT_VOTERS, ...givenPolicy },
+    givenPolicy,
     version: checkedInteger('version', version, 0),
     name: label,
     zone: checkedLabel('zone', zone),
@@ -183,8 +188,12 @@ export function checkedInteger(name: string, value: number, min: number): number
   throw invalidArgument(name, `must be an integer from ${min} to ${MAX_INTEGER}, not ${String(value)}`);
 }
 
-export function checkedPolicy(policy: PolicySettings, basis: PolicyBasis): PolicySettings {
-  const fault = typeof policy === 'object' && policy !== null ? faultOfPolicy(policy, basis) : 'must be an object';
+export function checkedPolicy(policy: ReplicaPolicy, basis: PolicyBasis): ReplicaPolicy {
+  if (typeof policy !== 'object' || policy === null) throw invalidArgument('policy', 'must be an object');
+  const { spareLearners, ...settings } = policy;
+  if (typeof (spareLearners ?? false) !== 'boolean')
+    throw invalidArgument('policy', `spareLearners must be true or false, not ${inspect(spareLearners)}`);
+  const fault = faultOfPolicy(settings, basis);
   if (fault !== null) throw invalidArgument('policy', fault);
   return definedSettings(policy);
 }

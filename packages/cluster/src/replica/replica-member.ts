@@ -29,6 +29,7 @@ import { type TableCommand, type TableOutcome, tableCommands } from '../tables/t
 import { freshView } from './fresh-view.js';
 import { answerAsLeader, type LeaderRequest } from './leader-requests.js';
 import type { ReplicaConfig } from './options.js';
+import { warnOfIgnoredPolicy } from './policy-option.js';
 import type { DetailedStatus } from './replica.js';
 import type { ReplicaPort } from './replica-port.js';
 import { StateChecks } from './state-checks.js';
@@ -73,6 +74,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     this.#committedAtStart = member.log.hardState.commit;
     void this.joined.then(() => {
       this.#hasJoined = true;
+      warnOfIgnoredPolicy(config, this.automation.policy);
       this.#checks.takePart();
       if (state.members.list().length > 1) void this.#cutLog();
     });

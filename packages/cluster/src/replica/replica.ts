@@ -33,6 +33,14 @@ export interface ReadyOptions extends CallOptions {
  */
 export type LeaderWork = (leadership: { readonly signal: AbortSignal; readonly term: number }) => unknown;
 
+export interface ReplicaPolicy extends PolicySettings {
+  /**
+   * Keeps up to `maxLearners` spare machines as learners, so that they can read. A standby is then not ready, and its
+   * reads wait. Default: false.
+   */
+  readonly spareLearners?: boolean;
+}
+
 /** A voter has the log and votes; a learner has the log; a standby has neither, and forwards proposals. */
 export type Role = 'voter' | 'learner' | 'standby';
 
@@ -128,7 +136,7 @@ export interface Replica<State extends ReplicaState = ReplicaState> extends Asyn
   read<Value>(query: (state: State) => Value, options?: CallOptions): Promise<Value>;
   explain(options?: CallOptions): Promise<Explanation>;
   /** Changes these settings for the whole cluster, and keeps the others. */
-  setPolicy(settings: PolicySettings, options?: CallOptions): Promise<void>;
+  setPolicy(settings: ReplicaPolicy, options?: CallOptions): Promise<void>;
   /** Hands this machine's vote to another, leaves the cluster, and stops. The default timeout is a minute. */
   leave(options?: CallOptions): Promise<void>;
   /** Hands over leadership, and closes everything. The machine stays a member. Never rejects. */

@@ -2,7 +2,6 @@
 
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import type { PolicySettings } from '@understudy/membership';
 import { definedSettings } from '@understudy/membership/internal';
 import { linkSignals } from '@understudy/waiting';
 import { toClusterError } from '../channel/to-cluster-error.js';
@@ -37,6 +36,7 @@ import type {
   ProposeOptions,
   ReadOptions,
   ReadyOptions,
+  ReplicaPolicy,
   RunningReplica,
   TypedReplica,
 } from './replica.js';
@@ -151,7 +151,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
       };
     const { cluster, registered } = mode.loop;
     const leader = cluster?.members.find(({ id }) => registered && id === cluster.leaderId)?.peerUrls[0] ?? null;
-    return { ...NO_MEMBER, role: 'standby', leader, waitsFor: whyUnregistered(mode, this.#config) };
+    return { ...NO_MEMBER, role: 'standby', leader, waitsFor: whyStandbyWaits(mode, this.#config) };
   }
 
   ready(options?: ReadyOptions): Promise<void> {
@@ -208,8 +208,12 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
     return this.#calls.ask({ kind: 'explain' }, options);
   }
 
-  async setPolicy(settings: PolicySettings, options?: CallOptions): Promise<void> {
-    await this.#calls.ask({ kind: 'set-policy', settings: definedSettings({ ...settings }) }, options);
+  async setPolicy(settings: ReplicaPolicy, options?: CallOptions): Promise<void> {
+    const defined = definedSettings({ ...settings });
+    await this.#calls.ask(
+      { kind: 'spareLearners' in defined ? 'set-spares' : 'set-policy', settings: defined },
+      options,
+    );
   }
 
   async leave(options?: CallOptions): Promise<void> {
@@ -270,8 +274,8 @@ function checkFunction(name: string, value: unknown): void {
   if (typeof value !== 'function') throw invalidArgument(name, 'must be a function');
 }
 
-function whyUnregistered({ loop }: StandbyMode, { url, peers }: ReplicaConfig): string | null {
-  if (loop.registered) return null;
+function whyStandbyWaits({ loop }: StandbyMode, { url, peers }: ReplicaConfig): string | null {
+  if (loop.registered) return loop.spareLearners ? 'this standby is not a learner yet; explain() says why' : null;
   const reason = loop.waitsFor ?? 'this standby is not registered with a leader';
   return loop.cluster !== null || peers.includes(url)
     ? reason

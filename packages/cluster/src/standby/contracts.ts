@@ -43,6 +43,8 @@ export interface LinkOwner {
   onDuplicate?(): void;
   /** Called with the reason why the leader finds this machine unfit to vote; empty if it is fit. */
   onVerdict?(unfit: string): void;
+  /** Called before `onCluster`, with that setting of the policy. */
+  onSpareLearners?(isOn: boolean): void;
 }
 
 /** Opens a connection to the leader and resolves when it has ended. Never rejects. */

@@ -65,6 +65,7 @@ export class RegistrationSession {
     this.#registered = true;
     if (instruction.untrusted !== undefined) this.#refusals += 1;
     this.#cluster = clusterOf(instruction);
+    this.#owner.onSpareLearners?.(instruction.policy?.spareLearners === true);
     this.#owner.onCluster(this.#cluster, instruction.policy?.syncIntervalMs ?? 0, instruction.untrusted);
     if (instruction.unfit !== undefined) this.#owner.onVerdict?.(instruction.unfit);
     return null;

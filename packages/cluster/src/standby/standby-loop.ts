@@ -75,6 +75,7 @@ export class StandbyLoop {
   /** Why the cluster does not trust this machine, as the leader last reported. */
   #untrusted: string | undefined;
   #isUnfit = false;
+  #spareLearners: boolean | undefined;
   #syncedAtMs: number | null = null;
   #syncIntervalMs = DEFAULT_SYNC_INTERVAL_MS;
   #saves: Promise<void> = Promise.resolve();
@@ -109,6 +110,11 @@ export class StandbyLoop {
   /** True while it is registered on an open connection to the leader. */
   get registered(): boolean {
     return this.#registered;
+  }
+
+  /** That setting of the policy, as a leader last sent it; undefined until one has. */
+  get spareLearners(): boolean | undefined {
+    return this.#spareLearners;
   }
 
   /** What it waits for, in words; null if it is registered, or does not know yet. */
@@ -189,6 +195,9 @@ export class StandbyLoop {
           isDuplicate = true;
         },
         onVerdict: (unfit) => this.#logVerdict(unfit),
+        onSpareLearners: (isOn) => {
+          this.#spareLearners = isOn;
+        },
         onCluster: (latest, syncIntervalMs, untrusted) => {
           if (syncIntervalMs > 0) this.#syncIntervalMs = syncIntervalMs;
           this.#learn(latest);

@@ -24,6 +24,7 @@ import {
   type Situation,
   takesPlaceOf,
 } from './situation.js';
+import { keepsLearners } from './spare-learners.js';
 import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
 import { holdWindow, isLossLimited } from './voter-removal.js';
 
@@ -167,6 +168,7 @@ function blocksStandby(situation: Situation, assignments: readonly Assignment[])
  * would register again, and its past would be unknown.
  */
 function isSurplus(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
+  if (keepsLearners(situation)) return false;
   const { sized, staying, leaving, policy, nowMs } = situation;
   const isUnassigned = assignments.every(({ need }) => need.movesTo !== undefined && need.movesTo !== member);
   const placesFilled = staying.length > 0 && leaving.length === 0 && isUnassigned;

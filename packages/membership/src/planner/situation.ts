@@ -2,7 +2,7 @@
  * Facts that every part of the planner needs of the same view: who votes, which voters stay, how many are wanted.
  * Computed once for each plan.
  */
-import type { Policy } from '../policy/policy.js';
+import type { Policy, SparePolicy } from '../policy/policy.js';
 import { slack } from '../rules/quorum.js';
 import { type ClusterView, findMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
 import { isLeaver } from '../view/replicas.js';
@@ -11,7 +11,7 @@ import type { Hold, HoldReason } from './hold.js';
 export interface Situation {
   /** The view, in which members that leave or are scaled away are `draining` too. */
   readonly view: ClusterView;
-  readonly policy: Policy;
+  readonly policy: SparePolicy;
   readonly nowMs: number;
   /** By ascending id, as all lists of members here. */
   readonly voters: readonly MemberView[];

@@ -12,6 +12,7 @@ import { type Assignment, countLearners } from './assignment.js';
 import type { Hold } from './hold.js';
 import type { Need } from './need.js';
 import { holdMember, type Situation } from './situation.js';
+import { holdSpares, maxLearnersForRepair, spareNeeds } from './spare-learners.js';
 import { bestStandby, describeIneligible, largerStandby, whyIneligible } from './standby-choice.js';
 import { act, type Candidate, type Step, stamp } from './step.js';
 import { ZoneSpread } from './zone-spread.js';
@@ -38,6 +39,7 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
     .filter((standby) => !isOverdue(situation, standby))
     .sort((a, b) => a.registrationId - b.registrationId);
   const { open, holds } = openNeeds(situation, assignments);
+  if (open.length === 0) open.push(...spareNeeds(situation));
   const reserved = present.flatMap((standby): Reserved[] =>
     standby.reservation === null ? [] : [{ standby, reservation: standby.reservation }],
   );
@@ -67,6 +69,7 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
         );
     if (chosen !== undefined) {
       free.delete(chosen);
+      taken.add(chosen);
       zones.fill(chosen.zone);
       registry.push(reserve(situation, need, chosen));
     } else if (!kept.has(need)) {
@@ -87,6 +90,8 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
     registry.push(release(situation, one), reserve(situation, need, larger));
     break;
   }
+  const idle = present.filter((standby) => !taken.has(standby));
+  holds.push(...holdSpares(situation, idle));
   return { registry, step: activation(situation, kept, holds), unmet, awaited };
 }
 
@@ -161,7 +166,7 @@ function activation(situation: Situation, kept: ReadonlyMap<Need, Reserved>, hol
       held('suspect', `${who} is reserved: ${need.text}`, need.dueAtMs);
     } else if (standby.inspection === null) {
       held('probing', `${who} is being checked before it is activated`, null);
-    } else if (learners >= policy.maxLearners) {
+    } else if (learners >= maxLearnersForRepair(situation)) {
       const limit = `maxLearners is ${policy.maxLearners}`;
       held('too-many-learners', `${who} is to be activated; ${thereAre(learners, 'learner')}, and ${limit}`, null);
     } else if (candidate !== null) {

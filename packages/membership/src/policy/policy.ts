@@ -63,6 +63,12 @@ export interface Policy {
   readonly spreadBy: 'zone' | 'none';
 }
 
+/** The policy with the setting that only `@understudy/cluster` offers. The server's standbys forward reads instead. */
+export interface SparePolicy extends Policy {
+  /** See `planner/spare-learners.ts`. */
+  readonly spareLearners?: boolean;
+}
+
 /** The settings that were given; the rest are defaults. This part is replicated. */
 export type PolicySettings = Partial<Policy>;
 

@@ -6,13 +6,13 @@ import {
   MEMBER_DEFAULTS,
   MemberRole,
   type MemberView,
-  type Policy,
   trackMember,
 } from '../../src/index.js';
+import type { SparePolicy } from '../../src/internal/index.js';
 
 export interface Cluster {
   readonly view: ClusterView;
-  readonly policy: Policy;
+  readonly policy: SparePolicy;
   /** The next member id, registration id or token. */
   readonly nextId: number;
 }

@@ -66,6 +66,8 @@ function unfinished({ view, policy }: Cluster, last: Plan): string[] {
   }
   const staying = voters.filter(({ draining }) => !draining).length;
   const takers = view.standbys.filter(({ standbyOnly, drained }) => !standbyOnly && !drained).length;
+  if (policy.spareLearners && takers > 0 && inRole(MemberRole.Learner).length < policy.maxLearners)
+    left.push(`finishes: ${takers} standbys are not learners`);
   const able = inRole(MemberRole.Learner).filter(
     ({ promotion, draining }) => !draining && (promotion === 'auto' || promotion === 'join'),
   ).length;

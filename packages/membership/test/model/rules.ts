@@ -1,6 +1,7 @@
 // The rules of the planner (see REFERENCE.md), stated a second time in another form: each checks one view and one plan, and
 // names the violation. Nothing of the planner's own logic is imported.
 import type { Action, ClusterView, ConfigAction, MemberView, Plan, Policy } from '../../src/index.js';
+import type { SparePolicy } from '../../src/internal/index.js';
 
 const CONFIG = new Set(['promote', 'swap', 'remove', 'activate']);
 const GENERAL = new Set(['paused', 'leadership-unconfirmed', 'nothing-committed', 'config-in-flight']);
@@ -8,7 +9,7 @@ const MINUTE_MS = 60_000;
 
 export interface Case {
   readonly view: ClusterView;
-  readonly policy: Policy;
+  readonly policy: SparePolicy;
   readonly nowMs: number;
   readonly plan: Plan;
 }
@@ -264,16 +265,22 @@ export const RULES: Readonly<Record<string, Rule>> = {
   'takes as many as are missing': (given, action) => {
     if (action.type !== 'reserve' && action.type !== 'activate') return false;
     const standby = given.view.standbys.find(({ registrationId }) => registrationId === action.registrationId);
+    const { spareLearners, maxLearners } = given.policy;
+    const learners = given.view.members.filter(({ role, answers }) => role === 'learner' && answers).length;
+    if (spareLearners && learners < maxLearners) return false;
     const isMove = missingVoters(given) === 0 && spreads(given, action.forMemberId, standby);
     const missing = isMove ? 1 : missingVoters(given);
     const coming = isMove ? 0 : given.view.members.filter((member) => isComing(given, member)).length;
     if (action.type === 'activate') {
-      const learners = given.view.members.filter(({ role, answers }) => role === 'learner' && answers).length;
-      if (learners >= given.policy.maxLearners) return 'too many learners';
+      if (learners >= maxLearners * (spareLearners ? 2 : 1)) return 'too many learners';
       return coming >= missing && `${coming} are coming, ${missing} are missing`;
     }
     const reserves = given.plan.actions.filter(({ type }) => type === 'reserve').length;
     return reserves + coming > missing && `${reserves} reserved, ${coming} coming, ${missing} missing`;
+  },
+  'keeps spare learners': ({ view, policy }, action) => {
+    if (!policy.spareLearners || action.type !== 'remove' || action.cause !== 'surplus') return false;
+    return view.members.filter(({ role }) => role === 'learner').length <= policy.maxLearners && 'it has a place';
   },
   'lets go of what it does not need': ({ view, plan }, action) => {
     if (action.type !== 'release') return false;
