@@ -5,7 +5,8 @@ const counter = defineState({
   commands: {
     add(state, amount: number) {
       if (state.count + amount < 0) throw new Error('the count must not be negative');
-      return (state.count += amount);
+      state.count += amount;
+      return state.count;
     },
   },
 });

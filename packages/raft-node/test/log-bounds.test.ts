@@ -21,6 +21,7 @@ class Volume {
   first = 1;
   last = 0;
   longest = 0;
+  isFlushDue = true;
   heldFrom = Number.POSITIVE_INFINITY;
 
   constructor(public capacity = Number.POSITIVE_INFINITY) {}
@@ -47,7 +48,7 @@ class Volume {
     };
     const deps = {
       log: log as RaftLog,
-      stateMachine: { durable, flush } as unknown as StateMachine,
+      stateMachine: { durable, flush, isFlushDue: () => this.isFlushDue } as unknown as StateMachine,
       heldFrom: () => this.heldFrom,
       snapshotBytes: () => 0,
       freeBytes: () => (this.capacity - this.length) * MIB,
@@ -67,6 +68,16 @@ test('the limit holds although each process writes less than it', () => {
   for (let start = 0; start < 30; start++) volume.run(7, { maxLogBytes: 20 * MIB });
   expect(volume.longest).toBe(20);
   expect(volume.length).toBeGreaterThanOrEqual(10);
+});
+
+test('a state machine that postpones its flush keeps the whole log until then', () => {
+  const volume = new Volume();
+  volume.isFlushDue = false;
+  volume.run(50, { maxLogBytes: 20 * MIB });
+  expect(volume.length).toBe(50);
+  volume.isFlushDue = true;
+  volume.run(1, { maxLogBytes: 20 * MIB });
+  expect(volume.length).toBeLessThanOrEqual(20);
 });
 
 test('the log takes a quarter of its room, and gives way when other files take more', () => {
