@@ -67,6 +67,7 @@ const FAULTS: [fault: string, titleOfCase: string, Fault][] = [
   ['defers commands', 'visible to reads', (db) => ({ apply: (entry) => queueMicrotask(() => db.apply(entry)) })],
   ['has an async apply', 'synchronous', (db) => ({ apply: async (entry) => db.apply(entry) })],
   ['returns a function', 'structuredClone', (db) => ({ apply: (entry) => [db.apply(entry), db.close] })],
+  ['stores the day', 'same effect', (db) => ({ apply: () => db.words.push(new Date().toDateString()) })],
   ['stores the time', 'same effect', (db) => ({ apply: () => db.words.push(String(performance.now())) })],
   [
     'stores the checkpoint as text',

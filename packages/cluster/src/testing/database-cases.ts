@@ -7,6 +7,7 @@
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import type { DatabaseState } from '../state/contracts.js';
+import { stateCases } from './state-cases.js';
 import { type Contents, type DatabaseHarness, Sandbox, type TestedDatabase } from './tested-database.js';
 
 export interface DatabaseCase {
@@ -76,6 +77,7 @@ export const databaseCases: readonly DatabaseCase[] = [
       other = await other.reopen();
     }
     assert.deepEqual(other.read(), database.read());
+    for (const { run } of stateCases) await run(sandbox.harness);
   }),
 
   databaseCase('the checkpoint is that of the last commit, even one without commands', async (database) => {

@@ -1,2 +1,3 @@
 export { type DatabaseCase, databaseCases } from './database-cases.js';
-export type { DatabaseHarness } from './tested-database.js';
+export { type StateCase, stateCases } from './state-cases.js';
+export type { DatabaseHarness, StateHarness } from './tested-database.js';

@@ -1,4 +1,4 @@
-/** Drives a user's database as a replica would, in temporary directories. */
+/** Drives a user's state as a replica would, in temporary directories. */
 
 import assert from 'node:assert/strict';
 import { mkdtemp, rename, rm, stat } from 'node:fs/promises';
@@ -6,17 +6,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { DatabaseState } from '../state/contracts.js';
+import type { DatabaseState, ReplicaState } from '../state/contracts.js';
+import { MemoryDatabase } from '../state/memory-database.js';
+import { hashOf } from '../state/values.js';
 import { type CrashImage, takeImage, writeImage } from './crash-image.js';
 
-export interface DatabaseHarness<State extends DatabaseState = DatabaseState> {
-  /** What you pass to `startReplica` as `state`. Several databases are open at a time; the case closes them. */
+export interface StateHarness<State extends ReplicaState = ReplicaState> {
+  /** What you pass to `startReplica` as `state`. Several states are open at a time; the case closes them. */
   open(directory: string): State | Promise<State>;
   /** Returns a command for each `n` from 1 up, the same each time. Each must change what `read` returns. */
   command(n: number): Uint8Array;
   /** Returns all data but the checkpoint, as a value that `structuredClone` can copy. */
   read(state: State): unknown;
+  /** The version that `apply` gets; default 0. */
+  readonly version?: number;
 }
+
+export interface DatabaseHarness<State extends DatabaseState = DatabaseState> extends StateHarness<State> {}
 
 export interface Contents {
   readonly data: unknown;
@@ -26,17 +32,17 @@ export interface Contents {
 
 /** The databases and files of one case. */
 export class Sandbox {
-  readonly harness: DatabaseHarness;
+  readonly harness: StateHarness;
   readonly #folder: string;
   readonly #opened: TestedDatabase[] = [];
   #paths = 0;
 
-  private constructor(harness: DatabaseHarness, folder: string) {
+  private constructor(harness: StateHarness, folder: string) {
     this.harness = harness;
     this.#folder = folder;
   }
 
-  static async run(harness: DatabaseHarness, body: (sandbox: Sandbox) => Promise<void>): Promise<void> {
+  static async run(harness: StateHarness, body: (sandbox: Sandbox) => Promise<void>): Promise<void> {
     const sandbox = new Sandbox(harness, await mkdtemp(join(tmpdir(), 'understudy-database-')));
     try {
       await body(sandbox);
@@ -60,7 +66,13 @@ export class Sandbox {
   }
 
   async open(directory: string): Promise<TestedDatabase> {
-    const database = new TestedDatabase(this, directory, await this.harness.open(directory));
+    const state = await this.harness.open(directory);
+    const database = new TestedDatabase(
+      this,
+      directory,
+      state,
+      'commit' in state ? state : await MemoryDatabase.open(state, directory),
+    );
     this.#opened.push(database);
     return database;
   }
@@ -69,26 +81,35 @@ export class Sandbox {
 export class TestedDatabase {
   readonly #sandbox: Sandbox;
   readonly #directory: string;
-  readonly #state: DatabaseState;
+  readonly #state: ReplicaState;
+  readonly #database: DatabaseState;
   #isClosed = false;
 
-  constructor(sandbox: Sandbox, directory: string, state: DatabaseState) {
+  constructor(sandbox: Sandbox, directory: string, state: ReplicaState, database: DatabaseState) {
     this.#sandbox = sandbox;
     this.#directory = directory;
     this.#state = state;
+    this.#database = database;
   }
 
   /** Applies the commands with these numbers, at indexes with gaps, and returns their results. */
   apply(...numbers: readonly number[]): unknown[] {
-    return numbers.map((n) => this.#state.apply({ index: 3 * n, data: this.#sandbox.harness.command(n) }));
+    const { harness } = this.#sandbox;
+    return numbers.map((n) =>
+      this.#database.apply({ index: 3 * n, data: harness.command(n), version: harness.version ?? 0 }),
+    );
   }
 
   read(): unknown {
     return structuredClone(this.#sandbox.harness.read(this.#state));
   }
 
+  digest(): string | undefined {
+    return typeof this.#state.digest === 'function' ? hashOf(this.#state.digest()) : undefined;
+  }
+
   async contents(): Promise<Contents> {
-    const checkpoint = await this.#state.checkpoint();
+    const checkpoint = await this.#database.checkpoint();
     assert.ok(checkpoint === null || checkpoint instanceof Uint8Array, 'checkpoint must return a Uint8Array or null');
     return { data: this.read(), checkpoint: checkpoint && Buffer.from(checkpoint).toString('base64') };
   }
@@ -97,28 +118,28 @@ export class TestedDatabase {
   async commit(checkpointBytes: number): Promise<Contents> {
     const checkpoint = Uint8Array.from({ length: checkpointBytes + 1 }, (_, at) => 1 - at).subarray(1);
     const contents = { data: this.read(), checkpoint: Buffer.from(checkpoint).toString('base64') };
-    await this.#state.commit(checkpoint);
+    await this.#database.commit(checkpoint);
     return contents;
   }
 
   /** Resolves with the file, moved away from any others that the database has put beside it. */
   async backup(): Promise<string> {
     const [written, moved] = [this.#sandbox.newPath(), this.#sandbox.newPath()];
-    await this.#state.backup(written);
+    await this.#database.backup(written);
     assert.ok((await stat(written)).isFile(), 'backup must write one file');
     await rename(written, moved);
     return moved;
   }
 
   async install(file: string): Promise<void> {
-    await this.#state.install(file);
+    await this.#database.install(file);
     await rm(file, { force: true });
   }
 
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    await this.#state.close();
+    await this.#database.close();
   }
 
   async reopen(): Promise<TestedDatabase> {
