@@ -11,6 +11,7 @@ import type { Environment } from './environment.js';
 import type { Greeting } from './handshake-codec.js';
 import { chooseProtocol, decodeHandshake, encodeConfirm, encodeGreeting, encodeRefusal } from './handshake-codec.js';
 import type { Refusal } from './identity.js';
+import { secretsOf } from './options.js';
 import { PendingHandshake } from './pending-handshake.js';
 import { CloseCode, type RefusalReason, type StreamKind } from './protocol.js';
 import { openClient } from './socket.js';
@@ -91,6 +92,11 @@ export class DialAttempt {
       return;
     }
     this.#url = url;
+    this.#dial(url, secretsOf(this.#env.options));
+  }
+
+  /** A connection proves one secret, so each of `secrets` gets its own until one is accepted. */
+  #dial(url: string, secrets: readonly Uint8Array[]): void {
     let ws: WebSocket;
     try {
       ws = openClient(url, this.#env);
@@ -121,14 +127,24 @@ export class DialAttempt {
         ws.terminate();
         return;
       }
-      this.#greet(ws, socket);
+      this.#greet(ws, socket, secrets);
     });
   }
 
-  #greet(ws: WebSocket, socket: Duplex): void {
-    const opening = new PendingHandshake(ws, socket, 'dialler', this.#env.options, {
+  #greet(ws: WebSocket, socket: Duplex, secrets: readonly Uint8Array[]): void {
+    const settings = {
+      role: 'dialler',
+      timeoutMs: this.#env.options.handshakeTimeoutMs,
+      secrets: secrets.slice(0, 1),
+    } as const;
+    const opening = new PendingHandshake(ws, socket, settings, {
       message: (bytes) => this.#onAnswer(opening, bytes),
       failed: (failure, detail) => {
+        if (failure === 'wrong-secret' && secrets.length > 1) {
+          this.#opening = null;
+          this.#dial(this.#url, secrets.slice(1));
+          return;
+        }
         if (failure === 'protocol-error') {
           this.#env.warn(`garbage/${this.#peer}`, 'peer broke the handshake', { peer: this.#peer, detail });
         }

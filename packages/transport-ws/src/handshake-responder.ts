@@ -8,6 +8,7 @@ import { type Channel, helloOf, objectionTo, ownGreeting, type Rejection } from 
 import type { Environment } from './environment.js';
 import { chooseProtocol, decodeHandshake, encodeGreeting, encodeRefusal, type Greeting } from './handshake-codec.js';
 import type { PeerHello } from './identity.js';
+import { secretsOf } from './options.js';
 import { PendingHandshake } from './pending-handshake.js';
 import { CloseCode } from './protocol.js';
 
@@ -31,7 +32,12 @@ export class HandshakeResponder {
     this.#env = env;
     this.#handlers = handlers;
     this.#from = from;
-    this.#opening = new PendingHandshake(ws, socket, 'responder', env.options, {
+    const settings = {
+      role: 'responder',
+      timeoutMs: env.options.handshakeTimeoutMs,
+      secrets: secretsOf(env.options),
+    } as const;
+    this.#opening = new PendingHandshake(ws, socket, settings, {
       message: (bytes) => this.#onMessage(bytes),
       failed: (failure, detail) => {
         if (failure === 'protocol-error') {

@@ -26,6 +26,8 @@ export interface WsTransportOptions {
    * undefined value is an error, so that an unset environment variable cannot turn the check off.
    */
   readonly secret?: string | Uint8Array;
+  /** Further secrets, while `secret` is being changed. Two members connect if they have any one in common. */
+  readonly otherSecrets?: readonly (string | Uint8Array)[];
   /**
    * The time limit of a dial (TCP, TLS and upgrade together). Choose more than a round trip and less than an election
    * timeout.
@@ -87,12 +89,16 @@ export interface WsTransportOptions {
   readonly logIntervalMs?: number;
 }
 
-export type ResolvedOptions = Required<Omit<WsTransportOptions, 'secret'>> & { readonly secret: Uint8Array | null };
+export type ResolvedOptions = Required<Omit<WsTransportOptions, 'secret' | 'otherSecrets'>> & {
+  readonly secret: Uint8Array | null;
+  readonly otherSecrets: readonly Uint8Array[];
+};
 
 const DEFAULTS: ResolvedOptions = {
   path: '/understudy/peer',
   tls: {},
   secret: null,
+  otherSecrets: [],
   connectTimeoutMs: 2_000,
   handshakeTimeoutMs: 2_000,
   dialStaggerMs: 50,
@@ -180,7 +186,16 @@ export function resolveOptions(options: WsTransportOptions): ResolvedOptions {
   if ((resolved.tls.cert === undefined) !== (resolved.tls.key === undefined)) {
     throw invalid('tls.cert and tls.key go together');
   }
-  return 'secret' in options ? { ...resolved, secret: secretBytes(options.secret) } : resolved;
+  const secret = 'secret' in options ? secretBytes(options.secret) : null;
+  if (!Array.isArray(resolved.otherSecrets) || (secret === null && resolved.otherSecrets.length > 0)) {
+    throw invalid('otherSecrets must be an array, and needs secret');
+  }
+  return { ...resolved, secret, otherSecrets: resolved.otherSecrets.map(secretBytes) };
+}
+
+/** In the order in which a dialler tries them. */
+export function secretsOf({ secret, otherSecrets }: ResolvedOptions): readonly Uint8Array[] {
+  return secret === null ? [] : [secret, ...otherSecrets];
 }
 
 function secretBytes(secret: unknown): Uint8Array {

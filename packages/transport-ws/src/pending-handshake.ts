@@ -6,7 +6,6 @@
 import type { Duplex } from 'node:stream';
 import type { RawData, WebSocket } from 'ws';
 import { type HandshakeRole, HandshakeSigner, isChallenge, newChallenge } from './handshake-signer.js';
-import type { ResolvedOptions } from './options.js';
 import { CloseCode, MAX_HANDSHAKE_BYTES } from './protocol.js';
 import { closeSocket, isProtocolError } from './socket.js';
 
@@ -19,27 +18,29 @@ export interface PendingHandshakeHandlers {
   failed(failure: HandshakeFailure, detail: string): void;
 }
 
+interface HandshakeSettings {
+  readonly role: HandshakeRole;
+  readonly timeoutMs: number;
+  /** The peer may prove any of them. A dialler signs first, so it has at most one. */
+  readonly secrets: readonly Uint8Array[];
+}
+
 export class PendingHandshake {
   readonly ws: WebSocket;
   readonly socket: Duplex;
   readonly #handlers: PendingHandshakeHandlers;
   readonly #timer: NodeJS.Timeout;
-  readonly #role: HandshakeRole;
+  readonly #settings: HandshakeSettings;
   /** Set while the peer's challenge is awaited. Until it arrives, nothing can be signed. */
-  #challenged: { readonly secret: Uint8Array; readonly challenge: Buffer; readonly unsent: Buffer[] } | null = null;
-  #signer: HandshakeSigner | null = null;
+  #challenged: { readonly challenge: Buffer; readonly unsent: Buffer[] } | null = null;
+  /** One for each secret, until the peer has proved one. */
+  #signers: readonly HandshakeSigner[] = [];
   #bytes = 0;
   #over = false;
 
-  constructor(
-    ws: WebSocket,
-    socket: Duplex,
-    role: HandshakeRole,
-    options: ResolvedOptions,
-    handlers: PendingHandshakeHandlers,
-  ) {
-    const { handshakeTimeoutMs: timeoutMs, secret } = options;
-    this.#role = role;
+  constructor(ws: WebSocket, socket: Duplex, settings: HandshakeSettings, handlers: PendingHandshakeHandlers) {
+    const { timeoutMs, secrets } = settings;
+    this.#settings = settings;
     this.ws = ws;
     this.socket = socket;
     this.#handlers = handlers;
@@ -51,15 +52,15 @@ export class PendingHandshake {
     ws.on('close', this.#onClose);
     ws.on('error', this.#onError);
     socket.on('data', this.#onData);
-    if (secret !== null) {
-      this.#challenged = { secret, challenge: newChallenge(), unsent: [] };
+    if (secrets.length > 0) {
+      this.#challenged = { challenge: newChallenge(), unsent: [] };
       ws.send(this.#challenged.challenge);
     }
   }
 
   send(message: Buffer): void {
     if (this.#challenged !== null) this.#challenged.unsent.push(message);
-    else this.ws.send(this.#signer?.sign(message) ?? message);
+    else this.ws.send(this.#signers[0]?.sign(message) ?? message);
   }
 
   /** The handshake is over: removes the listeners. The caller must attach its own in the same turn. */
@@ -94,15 +95,26 @@ export class PendingHandshake {
     if (isChallenge(bytes) !== (this.#challenged !== null)) {
       this.#wrongSecret();
     } else if (this.#challenged !== null) {
-      const { secret, challenge, unsent } = this.#challenged;
-      this.#signer = new HandshakeSigner(secret, this.#role, challenge, bytes);
+      const { role, secrets } = this.#settings;
+      const { challenge, unsent } = this.#challenged;
+      this.#signers = secrets.map((secret) => new HandshakeSigner(secret, role, challenge, bytes));
       this.#challenged = null;
       for (const message of unsent) this.send(message);
     } else {
-      const message = this.#signer === null ? bytes : this.#signer.verify(bytes);
+      const message = this.#signers.length === 0 ? bytes : this.#verify(bytes);
       if (message === null) this.#wrongSecret();
       else this.#handlers.message(message);
     }
+  }
+
+  #verify(signed: Buffer): Buffer | null {
+    for (const signer of this.#signers) {
+      const message = signer.verify(signed);
+      if (message === null) continue;
+      this.#signers = [signer];
+      return message;
+    }
+    return null;
   }
 
   #wrongSecret(): void {

@@ -33,6 +33,7 @@ test('members with the same secret, as text or bytes, exchange frames and snapsh
 
 test.each([
   ['the secrets differ', { secret }, { secret: 'another' }],
+  ['two lists have no secret in common', { secret, otherSecrets: ['a'] }, { secret: 'b', otherSecrets: ['c'] }],
   ['only the dialler has a secret', { secret }, {}],
   ['only the responder has a secret', {}, { secret }],
 ])('no stream opens if %s, and both sides say why', async (_title, ofDialler, ofResponder) => {
@@ -102,4 +103,18 @@ test('a listener without the secret does not learn it, and its refusal is not be
 
 test.each([[''], [new Uint8Array()], [undefined], [null], [7]])('%o is refused as a secret', async (value) => {
   await expect(member(1, { options: { secret: value as string } })).rejects.toMatchObject({ code: 'invalid-options' });
+});
+
+test.each([
+  ['the dialler', { secret: 'next', otherSecrets: [secret] }, { secret }],
+  ['the responder', { secret }, { secret: 'next', otherSecrets: [secret] }],
+  ['each side', { secret: 'a', otherSecrets: ['b', secret] }, { secret: 'c', otherSecrets: [secret] }],
+])('one common secret is enough if %s has several', async (_title, ofDialler, ofResponder) => {
+  const [one, two] = await pair({ options: ofDialler, deps: spies() }, { options: ofResponder, deps: spies() });
+  const received: string[] = [];
+  two.recorder.receive = async (_from, _header, chunks) => {
+    for await (const chunk of chunks) received.push(text(chunk));
+  };
+  await sendSnapshot(one, two);
+  expect(received).toEqual(['state']);
 });
