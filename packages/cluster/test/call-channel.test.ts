@@ -28,12 +28,12 @@ async function listen(onUpgrade: (upgrade: Upgrade) => void): Promise<string> {
 
 function member(answer: (channel: ServedChannel<string>) => Promise<unknown>): Promise<string> {
   return listen((upgrade) =>
-    Channel.accept(upgrade, SECRET, (channel: ServedChannel<string>) => serveCalls(channel, () => answer(channel))),
+    Channel.accept(upgrade, [SECRET], (channel: ServedChannel<string>) => serveCalls(channel, () => answer(channel))),
   );
 }
 
 function call(url: string, secret = SECRET): Promise<unknown> {
-  const channel = new CallChannel(url, secret, PLAIN_DIAL);
+  const channel = new CallChannel(url, [secret], PLAIN_DIAL);
   return channel.call(CALL, undefined).finally(() => channel.retire(0));
 }
 
@@ -49,6 +49,32 @@ it('a caller with another secret is told so', async () => {
     outcome: 'not-applied',
   });
   expect(answer).not.toHaveBeenCalled();
+});
+
+it('a caller tries each of its secrets, and a member accepts each of its own', async () => {
+  const url = await listen((upgrade) =>
+    Channel.accept(upgrade, [Buffer.from('a'), SECRET], (channel: ServedChannel<string>) =>
+      serveCalls(channel, async () => 'pong'),
+    ),
+  );
+  const others = [Buffer.from('b'), Buffer.from('c')];
+  const channel = new CallChannel(url, [...others, SECRET], PLAIN_DIAL);
+  expect(await channel.call(CALL, Buffer.alloc(1_000_000)).finally(() => channel.retire(0))).toBe('pong');
+  await expect(new CallChannel(url, others, PLAIN_DIAL).call(CALL, undefined)).rejects.toMatchObject({
+    code: 'wrong-secret',
+  });
+});
+
+it('neither side waits for the end of a large frame before the handshake', async () => {
+  const beginFrame = (socket: WebSocket): void =>
+    socket.on('error', () => undefined).send(Buffer.alloc(2000), { fin: false });
+  const accepted = deferred<ServedChannel<string>>();
+  const caller = new WebSocket(await listen((upgrade) => Channel.accept(upgrade, [SECRET], accepted.resolve)));
+  caller.on('open', () => beginFrame(caller));
+  expect(await (await accepted.promise).closed).toBe('the handshake is invalid');
+
+  const url = await listen((upgrade) => new WebSocketServer({ noServer: true }).handleUpgrade(...upgrade, beginFrame));
+  await expect(call(url)).rejects.toThrow('the handshake is invalid');
 });
 
 it('a machine that only echoes the handshake does not pass for a member', async () => {
@@ -72,7 +98,7 @@ it('the outcome is unknown if the result cannot be sent', async () => {
 it('a retired connection ends a call that is never answered', async () => {
   const arrived = deferred<void>();
   const url = await member(() => new Promise(() => arrived.resolve()));
-  const channel = new CallChannel(url, SECRET, PLAIN_DIAL);
+  const channel = new CallChannel(url, [SECRET], PLAIN_DIAL);
   const ended = expect(channel.call(CALL, undefined)).rejects.toMatchObject({
     code: 'unavailable',
     outcome: 'unknown',

@@ -38,9 +38,9 @@ export class CallChannel<Request> {
   #lastId = 0;
   #isRetired = false;
 
-  constructor(url: string, secret: Uint8Array, dial: Dial) {
+  constructor(url: string, secrets: readonly Uint8Array[], dial: Dial) {
     this.url = url;
-    this.#channel = Channel.dial(`${url}${CALLS_PATH}`, secret, dial);
+    this.#channel = Channel.dial(`${url}${CALLS_PATH}`, secrets, dial);
     this.#channel.on('message', (reply, payload) => this.#pending.get(reply.id)?.([reply, payload]));
     this.#channel.on('close', () => {
       for (const settle of this.#pending.values()) settle(null);

@@ -1,38 +1,35 @@
 /**
- * A WebSocket between two replicas, for everything but Raft. Each side first sends a nonce. Then the caller proves that
- * it has the secret, by an HMAC of both nonces, and only then the member does. Every later frame is:
+ * A WebSocket between two replicas, for everything but Raft. It begins with a `Handshake`. Every later frame is:
  *
  *   length of the message u32 | message, JSON | payload
  */
 
-import { createHmac } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { deferred } from '@understudy/waiting';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
 import type { Dial } from '../net/dial.js';
-import { includesProof, newChallenge } from '../peers/secret-proof.js';
+import { Handshake, type HandshakeProgress } from './handshake.js';
 
 export const MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
 const SOCKET_OPTIONS = { perMessageDeflate: false, maxPayload: MAX_PAYLOAD_BYTES + 64 * 1024 } as const;
+/** What the other side may send before it has proved a secret. */
+const MAX_HANDSHAKE_BYTES = 1024;
 const LENGTH_BYTES = 4;
 const NO_PAYLOAD = new Uint8Array(0);
 /** A connection ends after two whole intervals of silence, or after one without a completed handshake. */
 const PING_INTERVAL_MS = 5000;
 
+const INVALID_HANDSHAKE = 'the handshake is invalid';
 export const OTHER_SECRET = 'the two machines have different secrets';
 
 export type Upgrade = [request: IncomingMessage, socket: Duplex, head: Buffer];
-type Side = 'caller' | 'member';
 
 export class Channel<Sent, Received> extends EventEmitter<{ message: [Received, Uint8Array]; close: [] }> {
-  readonly #socket: WebSocket;
-  readonly #secret: Uint8Array;
-  readonly #side: Side;
-  readonly #nonce = newChallenge();
+  /** A caller replaces it for each secret that it tries. */
+  #socket: WebSocket;
   readonly #pings = setInterval(() => this.#ping(), PING_INTERVAL_MS).unref();
-  #otherNonce: Uint8Array | null = null;
   #phase: 'handshake' | 'open' | 'closed' = 'handshake';
   #unansweredPings = 0;
   readonly #opened = deferred<boolean>();
@@ -42,35 +39,38 @@ export class Channel<Sent, Received> extends EventEmitter<{ message: [Received, 
   /** Resolves with the first reason. */
   readonly closed = this.#closed.promise;
 
-  private constructor(socket: WebSocket, secret: Uint8Array, side: Side) {
+  private constructor(socket: WebSocket) {
     super();
     this.#socket = socket;
-    this.#secret = secret;
-    this.#side = side;
-    socket.on('message', (frame: Buffer) => this.#receive(frame));
-    socket.on('pong', () => {
-      this.#unansweredPings = 0;
-    });
-    socket.on('error', (error) => this.close(error.message || 'the connection failed'));
-    socket.on('close', () => this.close('the connection closed'));
-    if (side === 'member') socket.send(this.#nonce);
-    else socket.on('open', () => socket.send(this.#nonce));
   }
 
-  static dial<Sent, Received>(url: string, secret: Uint8Array, { tls, connect }: Dial): Channel<Sent, Received> {
+  static dial<Sent, Received>(
+    url: string,
+    secrets: readonly Uint8Array[],
+    { tls, connect }: Dial,
+  ): Channel<Sent, Received> {
     // The cast is sound: `ws` accepts any duplex stream.
     const options = { ...tls, ...SOCKET_OPTIONS, createConnection: connect } as ClientOptions;
-    return new Channel(new WebSocket(url.replace(/^http/, 'ws'), options), secret, 'caller');
+    const newSocket = (): WebSocket => new WebSocket(url.replace(/^http/, 'ws'), options);
+    const channel = new Channel<Sent, Received>(newSocket());
+    channel.#call(secrets, newSocket);
+    return channel;
   }
 
   /** Calls `onChannel` unless the request is not a valid upgrade. */
   static accept<Sent, Received>(
     upgrade: Upgrade,
-    secret: Uint8Array,
+    secrets: readonly Uint8Array[],
     onChannel: (channel: Channel<Sent, Received>) => void,
   ): void {
     const server = new WebSocketServer({ noServer: true, clientTracking: false, ...SOCKET_OPTIONS });
-    server.handleUpgrade(...upgrade, (socket) => onChannel(new Channel(socket, secret, 'member')));
+    server.handleUpgrade(...upgrade, (socket) => {
+      const channel = new Channel<Sent, Received>(socket);
+      const handshake = new Handshake('member', secrets, (frame) => socket.send(frame));
+      channel.#listen(handshake, (reason) => channel.close(reason));
+      channel.#begin(handshake, upgrade[1]);
+      onChannel(channel);
+    });
   }
 
   get isClosed(): boolean {
@@ -101,36 +101,54 @@ export class Channel<Sent, Received> extends EventEmitter<{ message: [Received, 
     this.emit('close');
   }
 
-  #receive(frame: Buffer): void {
-    this.#unansweredPings = 0;
-    if (this.#phase === 'handshake') this.#shakeHands(frame);
-    else if (this.#phase === 'open') this.#deliver(frame);
+  /** A connection proves one secret, so each of `secrets` gets its own until one is accepted. */
+  #call(secrets: readonly Uint8Array[], newSocket: () => WebSocket): void {
+    const socket = this.#socket;
+    const handshake = new Handshake('caller', secrets.slice(0, 1), (frame) => socket.send(frame));
+    socket.once('upgrade', (response) => socket.once('open', () => this.#begin(handshake, response.socket)));
+    this.#listen(handshake, (reason) => {
+      if (socket !== this.#socket) return;
+      // A refusal may be lost with its connection, so any end after the nonces counts as one.
+      if (this.#phase !== 'handshake' || !handshake.hasNonces || secrets.length === 1) return this.close(reason);
+      socket.removeAllListeners('message').terminate();
+      this.#socket = newSocket();
+      this.#call(secrets.slice(1), newSocket);
+    });
   }
 
-  #shakeHands(frame: Buffer): void {
-    if (this.#otherNonce === null) {
-      this.#otherNonce = frame;
-      if (frame.length !== this.#nonce.length) this.close('the handshake is invalid');
-      else if (this.#side === 'caller') this.#socket.send(this.#proof('caller', frame, this.#nonce));
-      return;
-    }
-    const other = this.#side === 'caller' ? 'member' : 'caller';
-    const isProven = includesProof([frame], this.#proof(other, this.#nonce, this.#otherNonce));
-    // An empty proof tells the caller why it is refused.
-    if (this.#side === 'member')
-      this.#socket.send(isProven ? this.#proof('member', this.#otherNonce, this.#nonce) : NO_PAYLOAD);
-    if (isProven) {
+  #listen(handshake: Handshake, onEnd: (reason: string) => void): void {
+    this.#socket
+      .on('message', (frame: Buffer) => {
+        this.#unansweredPings = 0;
+        if (this.#phase === 'open') this.#deliver(frame);
+        else if (this.#phase === 'handshake') this.#advance(handshake.receive(frame), onEnd);
+      })
+      .on('pong', () => {
+        this.#unansweredPings = 0;
+      })
+      .on('error', (error) => onEnd(error.message || 'the connection failed'))
+      .on('close', () => onEnd('the connection closed'));
+  }
+
+  /** Counts the bytes of the connection, since `ws` reports a frame only when it has buffered all of it. */
+  #begin(handshake: Handshake, connection: Duplex): void {
+    let bytes = 0;
+    const count = ({ length }: Buffer): void => {
+      bytes += length;
+      if (this.#phase !== 'handshake') connection.off('data', count);
+      else if (bytes > MAX_HANDSHAKE_BYTES) this.close(INVALID_HANDSHAKE);
+    };
+    connection.on('data', count);
+    handshake.begin();
+  }
+
+  #advance(progress: HandshakeProgress, onEnd: (reason: string) => void): void {
+    if (progress === 'invalid') this.close(INVALID_HANDSHAKE);
+    else if (progress === 'other-secret') onEnd(OTHER_SECRET);
+    else if (progress === 'proven') {
       this.#phase = 'open';
       this.#opened.resolve(true);
-    } else this.close(OTHER_SECRET);
-  }
-
-  #proof(prover: Side, challenge: Uint8Array, nonce: Uint8Array): Buffer {
-    return createHmac('sha256', this.#secret)
-      .update(`understudy channel ${prover}`)
-      .update(challenge)
-      .update(nonce)
-      .digest();
+    }
   }
 
   #deliver(frame: Buffer): void {

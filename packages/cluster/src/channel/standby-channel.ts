@@ -14,9 +14,9 @@ export const STANDBY_PATH = '/v1/standby';
 /** An earlier release reports no version. */
 export type VersionedReport = StandbyReport & { readonly appVersion?: number };
 
-export function connectAsStandby(secret: Uint8Array, dial: Dial, appVersion: number): ConnectToMember {
+export function connectAsStandby(secrets: readonly Uint8Array[], dial: Dial, appVersion: number): ConnectToMember {
   return (peerUrl) => {
-    const channel = Channel.dial<VersionedReport, StandbyInstruction>(`${peerUrl}${STANDBY_PATH}`, secret, dial);
+    const channel = Channel.dial<VersionedReport, StandbyInstruction>(`${peerUrl}${STANDBY_PATH}`, secrets, dial);
     const messages = on(channel, 'message', { close: ['close'] });
     const stream: ReportStream = {
       async send(report) {

@@ -187,7 +187,7 @@ export class Calls<State extends ReplicaState> {
     if (cluster === null || url === undefined) throw this.#unavailable();
     if (this.#channel?.url !== url || this.#channel.isClosed) {
       void this.disconnect();
-      this.#channel = new CallChannel(url, this.#config.secret, this.#config.dial);
+      this.#channel = new CallChannel(url, this.#config.secrets, this.#config.dial);
     }
     return this.#channel.call({ clusterId: cluster.clusterId, request, timeoutMs }, entry);
   }

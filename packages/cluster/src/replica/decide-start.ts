@@ -20,7 +20,7 @@ import { DEFAULT_VOTERS, type ReplicaConfig } from './options.js';
 
 /** Returns a function that probes the peers, and decides. It rejects if the cluster needs newer code. */
 export function newDecider(
-  { url, peers, secret, dial, policySettings, version, electionTimeoutMs }: ReplicaConfig,
+  { url, peers, secrets, dial, policySettings, version, electionTimeoutMs }: ReplicaConfig,
   disk: DiskState,
 ): () => Promise<Decision> {
   const { activeSize } = policySettings;
@@ -36,7 +36,7 @@ export function newDecider(
     const byDisk = decideRole(disk, null, options, () => ASK);
     const probed = probeMachines(
       peers.filter((peer) => peer !== url),
-      { ...dial, secrets: [secret] },
+      { ...dial, secrets },
     );
     if (byDisk.kind === 'standby') {
       // A standby needs no answer: the leader never activates older code.

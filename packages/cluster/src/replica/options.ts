@@ -11,6 +11,7 @@ import { type Disk, systemDisk } from '@understudy/store';
 import type { MemberSettings } from '../member/local-member.js';
 import type { Dial, DialTls } from '../net/dial.js';
 import { canonicalUrl, hostOf, isWildcard } from '../net/urls.js';
+import { MAX_LISTED_SECRETS } from '../peers/secret-proof.js';
 import { invalidArgument } from '../runtime/errors.js';
 import type { Logger } from '../runtime/logger.js';
 import type { ReplicaState, StateFactory } from '../state/contracts.js';
@@ -69,6 +70,17 @@ export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
   readonly logger?: ReplicaLogger;
 }
 
+type Secret = ReplicaOptions['secret'];
+
+/** What `startReplica` accepts. */
+export interface StartOptions<State extends ReplicaState = ReplicaState> extends Omit<ReplicaOptions<State>, 'secret'> {
+  /**
+   * At least 16 bytes, which are never sent; white space around a string is ignored. While the secret is being changed,
+   * give a list: two machines connect if they have any one in common.
+   */
+  readonly secret: Secret | readonly Secret[];
+}
+
 /** The disk and the network of a replica. The simulator supplies its own. */
 export interface ReplicaEnvironment {
   readonly disk: Disk;
@@ -87,7 +99,7 @@ export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extend
   readonly url: string;
   /** Sorted. */
   readonly peers: readonly string[];
-  readonly secret: Uint8Array;
+  readonly secrets: readonly [Uint8Array, ...Uint8Array[]];
   readonly state: StateFactory<State>;
   readonly version: number;
   /** `policySettings` without the default size. */
@@ -108,7 +120,7 @@ const MAX_LABEL_CHARACTERS = 100;
 
 /** Throws `invalid-argument`. */
 export function resolveOptions<State extends ReplicaState>(
-  options: ReplicaOptions<State>,
+  options: StartOptions<State>,
   { disk, network } = SYSTEM_ENVIRONMENT,
 ): ReplicaConfig<State> {
   const storage = resolveStorage(options);
@@ -145,7 +157,7 @@ export function resolveOptions<State extends ReplicaState>(
     ...basis,
     url,
     peers: [...new Set(peers.map((peer) => checkedUrl('peers', peer)))].sort(),
-    secret: checkedSecret(secret),
+    secrets: checkedSecrets(secret),
     policySettings: { activeSize: DEFAULT_VOTERS, ...givenPolicy },
     givenPolicy,
     version: checkedInteger('version', version, 0),
@@ -198,7 +210,13 @@ export function checkedPolicy(policy: ReplicaPolicy, basis: PolicyBasis): Replic
   return definedSettings(policy);
 }
 
-function checkedSecret(secret: string | Uint8Array): Uint8Array {
+function checkedSecrets(secret: StartOptions['secret']): ReplicaConfig['secrets'] {
+  const [first, ...others] = [secret].flat().map(checkedSecret);
+  if (first !== undefined && others.length < MAX_LISTED_SECRETS) return [first, ...others];
+  throw invalidArgument('secret', `a list must have 1 to ${MAX_LISTED_SECRETS} secrets`);
+}
+
+function checkedSecret(secret: Secret): Uint8Array {
   const bytes = typeof secret === 'string' ? Buffer.from(secret.trim()) : secret;
   if (bytes instanceof Uint8Array && bytes.length >= MIN_SECRET_BYTES) return Buffer.from(bytes);
   throw invalidArgument('secret', `needs at least ${MIN_SECRET_BYTES} bytes; make one with "openssl rand -base64 32"`);

@@ -27,7 +27,7 @@ export function replicaHost<State extends ReplicaState>(
   config: ReplicaConfig<State>,
   events: ReplicaEvents,
 ): MachineHost<ReplicaMember<State>> {
-  const { url, peers, name, zone, secret, logger, disk, dial, dataDir, heartbeatIntervalMs, electionTimeoutMs } =
+  const { url, peers, name, zone, secrets, logger, disk, dial, dataDir, heartbeatIntervalMs, electionTimeoutMs } =
     config;
   const onLeaderChange = (): void => void events.emit('leader');
   const namedUrls = peers.filter((peer) => peer !== url);
@@ -55,7 +55,7 @@ export function replicaHost<State extends ReplicaState>(
     },
     prepareStandby: async () => ({
       description: { name, zone, peerUrls: [url], clientUrls: [], standbyOnly: false, join: namedUrls },
-      connect: connectAsStandby(secret, dial, config.version),
+      connect: connectAsStandby(secrets, dial, config.version),
       onLeaderChange,
     }),
     onRelease: () => events.emit('status'),
@@ -95,7 +95,7 @@ function memberHost<State extends ReplicaState>(
     nodeSettings: () => ({
       // The transport authenticates every stream, whichever side has dialled.
       requiresAuthentication: () => false,
-      transportOptions: { secret: config.secret },
+      transportOptions: { secret: config.secrets[0], otherSecrets: config.secrets.slice(1) },
       nodeOptions: {
         heartbeatIntervalMs: config.heartbeatIntervalMs,
         electionTimeoutMs: config.electionTimeoutMs,

@@ -247,7 +247,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   }
 
   #accept<Sent, Received>(upgrade: Upgrade, serve: (channel: Channel<Sent, Received>) => void): void {
-    Channel.accept<Sent, Received>(upgrade, this.#config.secret, (channel) => {
+    Channel.accept<Sent, Received>(upgrade, this.#config.secrets, (channel) => {
       this.#channels.add(channel);
       channel.on('close', () => this.#channels.delete(channel));
       serve(channel);
@@ -288,7 +288,7 @@ function localMember(
     config,
     logger: config.logger,
     advice: DEFAULT_ADVICE,
-    secrets: [config.secret],
+    secrets: config.secrets,
     requiresAuthentication: true,
     header: () => ({ clusterId, memberId: id, raftTerm: node.term, revision: 0 }),
     protocolRange: () => ({ min: PROTOCOL_MIN, max: PROTOCOL_MAX, app: ownApp(config) }),

@@ -1,6 +1,8 @@
 /** The one port of a replica. It stays bound while the machine changes its role. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
+import { isIP } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import type { Upgrade } from '../channel/channel.js';
 import { MEMBERS_PATH } from '../peers/discovery.js';
 import { type EndpointMember, PeerEndpoint } from '../peers/peer-endpoint.js';
@@ -13,13 +15,15 @@ interface PortMember extends EndpointMember {
 }
 
 const TIMEOUTS = { headersTimeout: 10_000, requestTimeout: 10_000 } as const;
+/** How long a start waits for its own name to appear in DNS, in election timeouts. */
+const NAME_TIMEOUTS = 10;
 
 export class ReplicaPort extends PeerEndpoint<PortMember> {
   readonly #config: ReplicaConfig;
   readonly #server: Server;
 
   constructor(config: ReplicaConfig) {
-    super([config.secret]);
+    super(config.secrets);
     const { tls } = config.dial;
     this.#config = config;
     this.advertisedUrl = config.url;
@@ -29,17 +33,15 @@ export class ReplicaPort extends PeerEndpoint<PortMember> {
   }
 
   async listen(): Promise<void> {
-    const { address, listen, logger } = this.#config;
-    try {
-      await listen(this.#server, address);
-    } catch (cause) {
-      const { code, message } = cause as NodeJS.ErrnoException;
-      throw new ClusterError(
-        code === 'EADDRINUSE' ? 'in-use' : 'invalid-argument',
-        `cannot listen on ${address.host}, port ${address.port}: ${message}`,
-        { cause },
-      );
+    const { logger, electionTimeoutMs } = this.#config;
+    const untilMs = performance.now() + NAME_TIMEOUTS * electionTimeoutMs;
+    let error = await this.#bind();
+    if (error?.code === 'unavailable') logger.warn({ code: 'waiting-for-dns' }, `waiting: ${error.message}`);
+    while (error?.code === 'unavailable' && performance.now() < untilMs) {
+      await setTimeout(electionTimeoutMs / 2);
+      error = await this.#bind();
     }
+    if (error !== null) throw error;
     this.#server.on('error', (err) => logger.warn({ err }, 'could not accept a connection'));
   }
 
@@ -47,6 +49,17 @@ export class ReplicaPort extends PeerEndpoint<PortMember> {
     this.release();
     this.#server.close();
     this.#server.closeAllConnections();
+  }
+
+  /** Resolves with the error, or null. */
+  async #bind(): Promise<ClusterError | null> {
+    const { address, listen } = this.#config;
+    try {
+      await listen(this.#server, address);
+      return null;
+    } catch (cause) {
+      return bindError(address, cause as NodeJS.ErrnoException);
+    }
   }
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
@@ -65,4 +78,15 @@ export class ReplicaPort extends PeerEndpoint<PortMember> {
     socket.on('error', () => socket.destroy());
     socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => socket.destroy());
   }
+}
+
+function bindError({ host, port }: ReplicaConfig['address'], cause: NodeJS.ErrnoException): ClusterError {
+  const { code, syscall, message } = cause;
+  const text = `cannot listen on ${host}, port ${port}: ${message}`;
+  // The record of a new container may be missing, or still have the address of its predecessor.
+  if (syscall === 'getaddrinfo' || (code === 'EADDRNOTAVAIL' && isIP(host) === 0)) {
+    const advice = 'The name does not resolve to this machine yet; to start without it, set listen.host';
+    return new ClusterError('unavailable', `${text}. ${advice}`, { cause });
+  }
+  return new ClusterError(code === 'EADDRINUSE' ? 'in-use' : 'invalid-argument', text, { cause });
 }

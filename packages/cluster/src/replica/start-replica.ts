@@ -23,8 +23,8 @@ import {
   MAX_INTEGER,
   type ReplicaConfig,
   type ReplicaEnvironment,
-  type ReplicaOptions,
   resolveOptions,
+  type StartOptions,
   SYSTEM_ENVIRONMENT,
 } from './options.js';
 import type {
@@ -69,19 +69,17 @@ type AnyDefinition = StateDefinition<object, Commands<object>>;
  * ClusterError, nothing is left open.
  */
 export function startReplica<Data extends object, Functions extends Commands<Data>>(
-  options: Omit<ReplicaOptions, 'state'> & { readonly state: StateDefinition<Data, Functions> },
+  options: Omit<StartOptions, 'state'> & { readonly state: StateDefinition<Data, Functions> },
 ): Promise<TypedReplica<Data, Functions>>;
 /** The same for a state that takes its commands as bytes. */
-export function startReplica<State extends ReplicaState>(
-  options: ReplicaOptions<State>,
-): Promise<RunningReplica<State>>;
-export function startReplica(options: ReplicaOptions): Promise<unknown> {
+export function startReplica<State extends ReplicaState>(options: StartOptions<State>): Promise<RunningReplica<State>>;
+export function startReplica(options: StartOptions): Promise<unknown> {
   return startReplicaOn(SYSTEM_ENVIRONMENT, options);
 }
 
 export async function startReplicaOn<State extends ReplicaState>(
   environment: ReplicaEnvironment,
-  options: ReplicaOptions<State>,
+  options: StartOptions<State>,
 ): Promise<RunningReplica<State>> {
   const config = resolveOptions(options, environment);
   const port = new ReplicaPort(config);
