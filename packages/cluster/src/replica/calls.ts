@@ -63,7 +63,10 @@ export class Calls<State extends ReplicaState> {
     });
   }
 
-  async read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value> {
+  async read<Value>(
+    query: (state: State, member: ReplicaMember<State>) => Value,
+    options?: ReadOptions,
+  ): Promise<Value> {
     const outcome = await this.retry(options, true, async (timeoutMs) => {
       const mode = this.#deps.mode();
       if (mode?.kind === 'standby' && mode.loop.cluster?.members.length) {
@@ -75,7 +78,7 @@ export class Calls<State extends ReplicaState> {
       const readable = mode.readable();
       // The query's own error must be neither converted nor retried.
       try {
-        return { value: query(readable) };
+        return { value: query(readable, mode) };
       } catch (error) {
         return { error };
       }

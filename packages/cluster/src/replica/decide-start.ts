@@ -17,12 +17,11 @@ import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { ClusterError } from '../runtime/errors.js';
 import { refuseOlderCode } from '../state/version-file.js';
 import { DEFAULT_VOTERS, type ReplicaConfig } from './options.js';
+import { decideWithBackup } from './same-backup.js';
 
 /** Returns a function that probes the peers, and decides. It rejects if the cluster needs newer code. */
-export function newDecider(
-  { url, peers, secrets, dial, policySettings, version, electionTimeoutMs }: ReplicaConfig,
-  disk: DiskState,
-): () => Promise<Decision> {
+export function newDecider(config: ReplicaConfig, disk: DiskState): () => Promise<Decision> {
+  const { url, peers, secrets, dial, policySettings, version, electionTimeoutMs } = config;
   const { activeSize } = policySettings;
   const options: BootstrapOptions = {
     peerUrls: [url],
@@ -32,6 +31,15 @@ export function newDecider(
     nonce: formatId(randomId()),
     advice: DEFAULT_ADVICE,
   };
+  const decide = (answers: ProbeResult): Decision =>
+    decideRole(disk, answers, options, ({ standby, isUnused }) => {
+      const refusal = refuseWrongSecret(answers);
+      if (refusal !== null) return refusal;
+      for (const { revision = 0 } of answers.reports) refuseOlderCode(version, revision);
+      if (isUnused && options.initialUrls.includes(url))
+        return decideByList(standby?.registration ?? '', answers, options);
+      return standby === null ? joinOrStandBy(answers.reports, options) : remainStandby(answers);
+    });
   return async () => {
     const byDisk = decideRole(disk, null, options, () => ASK);
     const probed = probeMachines(
@@ -45,14 +53,8 @@ export function newDecider(
     }
     if (byDisk.kind !== 'ask') return byDisk;
     const answers = await probed;
-    return decideRole(disk, answers, options, ({ standby, isUnused }) => {
-      const refusal = refuseWrongSecret(answers);
-      if (refusal !== null) return refusal;
-      for (const { revision = 0 } of answers.reports) refuseOlderCode(version, revision);
-      if (isUnused && options.initialUrls.includes(url))
-        return decideByList(standby?.registration ?? '', answers, options);
-      return standby === null ? joinOrStandBy(answers.reports, options) : remainStandby(answers);
-    });
+    const mayBootstrap = !disk.hasLog && disk.isUnused && peers.includes(url);
+    return mayBootstrap ? decideWithBackup(config, options.initialUrls, answers, decide) : decide(answers);
   };
 }
 

@@ -50,6 +50,11 @@ export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
    * higher one. From then on, older code refuses to start.
    */
   readonly version?: number;
+  /**
+   * A file from `backup`, with which a new cluster begins. Give all its initial members a copy. A machine that has or
+   * finds a cluster ignores it.
+   */
+  readonly restoreFrom?: string | undefined;
   /** The policy of a new cluster; `setPolicy` changes it later. `activeSize`, the number of voters, is 3 by default. */
   readonly policy?: ReplicaPolicy;
   /** For messages. Default: the host and port of `url`. */
@@ -102,6 +107,7 @@ export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extend
   readonly secrets: readonly [Uint8Array, ...Uint8Array[]];
   readonly state: StateFactory<State>;
   readonly version: number;
+  readonly restoreFrom: string | null;
   /** `policySettings` without the default size. */
   readonly givenPolicy: ReplicaPolicy;
   readonly disk: Disk;
@@ -131,6 +137,7 @@ export function resolveOptions<State extends ReplicaState>(
     peers,
     secret,
     version = 0,
+    restoreFrom,
     policy = {},
     name,
     zone = '',
@@ -161,6 +168,7 @@ export function resolveOptions<State extends ReplicaState>(
     policySettings: { activeSize: DEFAULT_VOTERS, ...givenPolicy },
     givenPolicy,
     version: checkedInteger('version', version, 0),
+    restoreFrom: restoreFrom === undefined ? null : checkedPath('restoreFrom', restoreFrom),
     name: label,
     zone: checkedLabel('zone', zone),
     disk,
@@ -178,11 +186,16 @@ export function resolveOptions<State extends ReplicaState>(
 export function resolveStorage<State extends ReplicaState>(
   options: Pick<ReplicaOptions<State>, 'directory' | 'state'>,
 ): Pick<ReplicaConfig<State>, 'dataDir' | 'state'> {
-  if (typeof options?.directory !== 'string' || options.directory === '')
-    throw invalidArgument('directory', 'must be a path');
+  const dataDir = checkedPath('directory', options?.directory);
   if (typeof options.state !== 'function')
     throw invalidArgument('state', 'must be a function that returns a new state');
-  return { dataDir: resolve(options.directory), state: options.state };
+  return { dataDir, state: options.state };
+}
+
+/** Returns it as an absolute path. */
+export function checkedPath(name: string, path: string): string {
+  if (typeof path === 'string' && path !== '') return resolve(path);
+  throw invalidArgument(name, 'must be a path');
 }
 
 /** Returns the form in which URLs are stored and compared. */

@@ -18,8 +18,10 @@ import { readVersionFile, refuseOlderCode } from '../state/version-file.js';
 import { newDecider } from './decide-start.js';
 import type { ReplicaConfig } from './options.js';
 import { type ReplicaDeps, ReplicaMember } from './replica-member.js';
+import { restoreMember } from './restore.js';
 import type { ReplicaEvents } from './subscriptions.js';
 
+const LOG_OPTIONS = { engine: 'segments' } as const;
 const NOBODY: KnownMembers = { self: 0, members: [] };
 
 export function replicaHost<State extends ReplicaState>(
@@ -83,7 +85,8 @@ function memberHost<State extends ReplicaState>(
       ),
   };
   return {
-    logOptions: { engine: 'segments' },
+    logOptions: LOG_OPTIONS,
+    restore: (plan) => restoreMember(config, plan, LOG_OPTIONS),
     openLog: (wal) =>
       openOrRepairLog({
         ...repair,

@@ -159,6 +159,11 @@ export interface ReplicaCalls<View> extends Omit<Replica, 'propose' | 'read' | '
    * aborted, and the work has returned. Rejects if the work throws while this machine leads.
    */
   whileLeader(work: LeaderWork, options?: Pick<CallOptions, 'signal'>): Promise<void>;
+  /**
+   * Writes everything that was acknowledged before to a file for the option `restoreFrom`, atomically and durably. It is
+   * refused where `read` is. The default timeout covers only the wait for a leader.
+   */
+  backup(file: string, options?: CallOptions): Promise<void>;
 }
 
 export interface RunningReplica<State extends ReplicaState = ReplicaState> extends ReplicaCalls<State> {

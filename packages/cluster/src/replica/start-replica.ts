@@ -17,6 +17,7 @@ import {
   unwrapResult,
 } from '../state/define-state.js';
 import { copyValue } from '../state/values.js';
+import { Backups } from './backups.js';
 import { Calls } from './calls.js';
 import {
   checkedUrl,
@@ -104,6 +105,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
   readonly #config: ReplicaConfig;
   readonly #machine: Machine<ReplicaMember<State>>;
   readonly #calls: Calls<State>;
+  readonly #backups: Backups;
   readonly #definition: AnyDefinition | null;
   readonly #events: ReplicaEvents = new EventEmitter();
   readonly #stopping = new AbortController();
@@ -125,6 +127,8 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
       { mode: () => this.#machine.mode, waitsFor: () => this.status().waitsFor, endError: () => this.#endError },
       config,
     );
+    const currentMember = (options: CallOptions) => this.#calls.read((_state, member) => member, options);
+    this.#backups = new Backups({ currentMember, stopping: this.#stopping.signal }, config.dataDir);
     const deps: ReplicaDeps = { port, askLeader: (request, timeoutMs) => this.#calls.ask(request, { timeoutMs }) };
     this.#definition = isDefinition(config.state) ? config.state : null;
     this.#events.setMaxListeners(0).on('leader', () => void this.#calls.disconnect());
@@ -202,6 +206,10 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
     await leadWhile(this.#events, member, work, signal).finally(unlink);
   }
 
+  backup(file: string, options?: CallOptions): Promise<void> {
+    return this.#backups.make(file, options);
+  }
+
   explain(options?: CallOptions): Promise<Explanation> {
     return this.#calls.ask({ kind: 'explain' }, options);
   }
@@ -230,6 +238,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
     this.#stopping.abort();
     this.#machine.stop();
     await this.#machine.ended;
+    await this.#backups.idle;
     await this.#calls.disconnect();
   }
 

@@ -69,6 +69,12 @@ export class CheckpointTables implements ClusterTables {
     return withVersion(FORMAT_SINCE_VERSION_6, { ...saved, appVersion: this.appVersion, ids: this.ids.save() });
   }
 
+  /** Keeps what belongs to the app, and nothing about machines or the policy. */
+  forNewCluster(): CheckpointTables {
+    const saved: Checkpoint = { ...EMPTY, appVersion: this.appVersion, ids: this.ids.save() };
+    return new CheckpointTables(withVersion(FORMAT_SINCE_VERSION_6, saved));
+  }
+
   #load(row: StoreRecord): void {
     this[tableOf(row.key)].load(row);
   }
