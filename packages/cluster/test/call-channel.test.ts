@@ -125,7 +125,7 @@ it('the outcome is unknown if the result is too large', async () => {
 async function heldCalls() {
   const answers: ((result: unknown) => void)[] = [];
   const url = await member(() => new Promise((resolve) => answers.push(resolve)));
-  const channel = new CallChannel(url, SECRET, PLAIN_DIAL);
+  const channel = new CallChannel(url, [SECRET], PLAIN_DIAL);
   onTestFinished(() => channel.retire(0));
   const calls = Promise.all([channel.call(CALL, undefined), channel.call(CALL, undefined)]);
   await expect.poll(() => answers).toHaveLength(2);
@@ -159,7 +159,7 @@ describe('a raw socket', () => {
   /** Resolves when the member has sent its challenge. */
   async function dial() {
     const accepted = deferred<Channel<object, object>>();
-    const url = await listen((upgrade) => Channel.accept(upgrade, SECRET, accepted.resolve));
+    const url = await listen((upgrade) => Channel.accept(upgrade, [SECRET], accepted.resolve));
     const socket = new WebSocket(url, { autoPong: false }).on('error', () => undefined);
     onTestFinished(() => socket.terminate());
     const [challenge] = await once(socket, 'message');

@@ -54,7 +54,7 @@ it('a standby forwards nothing while it is not registered', async () => {
 
 it('a member answers only calls for its own cluster, and none once it is leaving', async () => {
   const { voter, mode } = await onlyVoter();
-  const channel = new CallChannel(voter.url, Buffer.from(SECRET), PLAIN_DIAL);
+  const channel = new CallChannel(voter.url, [Buffer.from(SECRET)], PLAIN_DIAL);
   onTestFinished(() => channel.retire(0));
   const list = (id: number) =>
     channel.call({ clusterId: formatId(id), request: { kind: 'list' }, timeoutMs: 60_000 }, undefined);

@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeFault } from '@understudy/membership';
@@ -77,7 +78,7 @@ describe('data that is set aside', () => {
     async (kind) => {
       const [machine] = await machines(1);
       const config = resolveOptions(machine.options);
-      const host = replicaHost({ port: new ReplicaPort(config), askLeader: vi.fn() }, config, vi.fn());
+      const host = replicaHost({ port: new ReplicaPort(config), askLeader: vi.fn() }, config, new EventEmitter());
       const change: ClusterChange =
         kind === 'yield'
           ? { kind, cluster: clusterReport([]), reason: 'it is newer' }
