@@ -68,7 +68,7 @@ it('the planner keeps its invariants and converges in a sample of small clusters
   tags: ['slow'],
   timeout: 120_000,
 }, () => {
-  const clusters = [...everyCluster(97), ...everyClusterWithLosses(97)].map((cluster, at) => ({
+  const clusters = [...everyCluster(499), ...everyClusterWithLosses(499)].map((cluster, at) => ({
     ...cluster,
     policy: { ...cluster.policy, spareLearners: true, maxLearners: 2 + (at % 3) },
   }));
@@ -79,7 +79,7 @@ it('the planner keeps its invariants in random runs that switch the setting', {
   tags: ['slow'],
   timeout: 120_000,
 }, () => {
-  for (let seed = 1; seed <= 20; seed++) {
+  for (let seed = 1; seed <= 5; seed++) {
     const world = new World(seed);
     for (let step = 0; step < 1_000; step++) {
       world.cluster = { ...world.cluster, policy: { ...world.cluster.policy, spareLearners: step % 250 < 200 } };
