@@ -8,8 +8,13 @@ const COVERED = [
   'commands at a standby',
   'commands: not-applied',
   'commands: unknown',
+  'digests',
+  'ids repeated after a result',
+  'ids repeated after an unknown outcome',
   'reads at a learner',
+  'reads at every machine',
   'states replaced by a snapshot',
+  'terms led',
 ];
 
 const SEEDS = sized({ smallest: 20, full: 200 });

@@ -1,5 +1,5 @@
-/** Machines that each run a replica of `@understudy/cluster`. They use nothing of it but the public `Replica`. */
-import type { Replica, ReplicaOptions, ReplicaStatus, Role } from '@understudy/cluster';
+/** Machines that each run a replica of `@understudy/cluster`. They use nothing of it but the public calls. */
+import type { DetailedStatus, LeaderWork, ReplicaOptions, Role, RunningReplica } from '@understudy/cluster';
 import { startReplicaOn } from '@understudy/cluster/internal/machine';
 import { BaseFleet } from '../machines/base-fleet.js';
 import { BaseMachine, RESTART_MS } from '../machines/base-machine.js';
@@ -7,8 +7,13 @@ import { environmentOf } from '../machines/virtual-environment.js';
 import type { VirtualProcess } from '../machines/virtual-process.js';
 import type { CommandList } from './history.js';
 
-export type ListReplica = Replica<CommandList>;
-type Options = Omit<ReplicaOptions<CommandList>, 'url' | 'peers'>;
+export type ListReplica = RunningReplica<CommandList>;
+
+/** The code that is installed on a machine. */
+export interface App {
+  readonly options: Omit<ReplicaOptions<CommandList>, 'url' | 'peers'>;
+  readonly lead: LeaderWork;
+}
 
 export class ReplicaFleet extends BaseFleet<ReplicaMachine> {
   private added = 0;
@@ -22,9 +27,9 @@ export class ReplicaFleet extends BaseFleet<ReplicaMachine> {
     return this.machines.filter(({ status }) => roles.some((role) => role === status?.role));
   }
 
-  add(optionsOf: (name: string) => Options): void {
+  add(appOf: (name: string) => App): void {
     const name = `m${++this.added}`;
-    const machine = new ReplicaMachine(this, name, optionsOf(name));
+    const machine = new ReplicaMachine(this, name, appOf(name));
     this.machines.push(machine);
     machine.start();
   }
@@ -43,11 +48,13 @@ export class ReplicaFleet extends BaseFleet<ReplicaMachine> {
 export class ReplicaMachine extends BaseMachine<ListReplica> {
   /** It was asked to leave, so its replica may end by itself. */
   isLeaving = false;
+  starts = 0;
 
   constructor(
     protected override readonly fleet: ReplicaFleet,
     name: string,
-    private readonly options: Options,
+    /** A change takes effect at the next start. */
+    public app: App,
   ) {
     super(fleet, name);
   }
@@ -65,7 +72,7 @@ export class ReplicaMachine extends BaseMachine<ListReplica> {
   }
 
   /** Undefined unless its replica has started. */
-  get status(): ReplicaStatus | undefined {
+  get status(): DetailedStatus | undefined {
     return this.inspect(() => this.program?.status());
   }
 
@@ -80,11 +87,13 @@ export class ReplicaMachine extends BaseMachine<ListReplica> {
   protected launch(process: VirtualProcess): void {
     const { clock, machines, net } = this.fleet;
     const environment = environmentOf(process, { clock, net, drive: this.drive, files: this.files });
+    const { options, lead } = this.app;
+    this.starts++;
     this.happens(async () => {
       try {
         const peers = machines.map(({ url }) => url);
-        this.program = await startReplicaOn(environment, { ...this.options, url: this.url, peers });
-        await this.program.ended;
+        this.program = await startReplicaOn(environment, { ...options, url: this.url, peers });
+        await Promise.all([this.program.ended, this.program.whileLeader(lead)]);
         this.happens(() => this.ended());
       } catch (error) {
         if (this.drive.failedWrite) this.happens(() => this.crash(RESTART_MS));

@@ -8,13 +8,22 @@ import { Violation } from '../violation.js';
 export class CommandList implements MemoryState<number> {
   commands: string[] = [];
 
-  constructor(private readonly history: History) {}
+  constructor(
+    private readonly history: History,
+    private readonly codeVersion: number,
+  ) {}
 
   /** Returns the new length. */
-  apply({ data }: LoggedCommand): number {
+  apply({ data, version = 0 }: LoggedCommand): number {
     const command = Buffer.from(data).toString();
     this.history.applied(command, this.commands.length);
+    this.history.usedVersion(command, version, this.codeVersion);
     return this.commands.push(command);
+  }
+
+  digest(): string {
+    this.history.digests++;
+    return this.commands.join();
   }
 
   serialize(): Uint8Array {
@@ -35,6 +44,12 @@ export class History {
   observed = 0;
   /** How often a snapshot has replaced a list that was not empty. */
   replacedStates = 0;
+  digests = 0;
+  /** The version of the last command. */
+  version = 0;
+  private readonly versions = new Map<string, number>();
+  /** The machine that has begun the leader's work, by term. */
+  private readonly leaders = new Map<number, string>();
   private readonly refused = new Set<string>();
 
   constructor(private readonly onViolation: (violation: Violation) => void) {}
@@ -47,6 +62,24 @@ export class History {
     else if (this.commands.includes(command)) this.fail('applied-once', `${command} is applied again at ${position}`);
     else if (this.refused.has(command)) this.fail('not-applied', `${command} is applied after it was refused`);
     else this.commands.push(command);
+  }
+
+  usedVersion(command: string, version: number, codeVersion: number): void {
+    const first = this.versions.get(command);
+    const what = `${command} is applied with version ${version}`;
+    if (version > codeVersion) this.fail('same-rules', `${what} by code of version ${codeVersion}`);
+    if (first === undefined) {
+      if (version < this.version) this.fail('same-rules', `${what}, after a command with ${this.version}`);
+      this.versions.set(command, version);
+      this.version = version;
+    } else if (version !== first) this.fail('same-rules', `${what}, and was applied with ${first}`);
+  }
+
+  beganToLead(machine: string, term: number): void {
+    const earlier = this.leaders.get(term);
+    if (earlier !== undefined)
+      this.fail('unique-terms', `${machine} begins to lead in term ${term}, as ${earlier} did`);
+    this.leaders.set(term, machine);
   }
 
   /** A command is not in the list before it is sent, so the right result also proves the right order. */

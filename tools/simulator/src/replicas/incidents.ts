@@ -1,5 +1,6 @@
 /** What happens to a healthy cluster in a round, besides its faults. The run replaces the machines that are retired. */
 import { ClusterError } from '@understudy/cluster';
+import { deploy } from './deploy.js';
 import type { ListReplica, ReplicaMachine } from './fleet.js';
 import type { Incident } from './plan.js';
 import type { Site } from './site.js';
@@ -34,7 +35,8 @@ export const PLAYS: Readonly<Record<Incident, (site: Site, voter: ReplicaMachine
 
   async 'swap-voter'(site, voter) {
     const { fleet, random } = site;
-    const { url } = random.pick(fleet.withRole('standby', 'learner'));
+    const successor = random.pick(fleet.withRole('standby', 'learner'));
+    const { url } = successor;
     await command(site, `add and promote ${url}`, async ({ members }) => {
       const listed = (await members.list()).find((machine) => machine.url === url);
       if (listed === undefined || listed.role === 'standby') await members.addLearner(url);
@@ -42,6 +44,12 @@ export const PLAYS: Readonly<Record<Incident, (site: Site, voter: ReplicaMachine
       await members.promote(url);
     });
     await remove(site, voter);
+    // If a failover had replaced that voter, one too many is left: the leader never undoes an operator's promotion.
+    let voters = 0;
+    await command(site, 'count the voters', async ({ members }) => {
+      voters = (await members.list()).filter(({ role }) => role === 'voter').length;
+    });
+    if (voters > site.wantedVoters) await remove(site, successor);
   },
 
   resize(site) {
@@ -49,6 +57,14 @@ export const PLAYS: Readonly<Record<Incident, (site: Site, voter: ReplicaMachine
     site.wantedVoters = activeSize;
     return command(site, `set activeSize to ${activeSize}`, (replica) => replica.setPolicy({ activeSize }));
   },
+
+  'switch-spares'(site) {
+    const spareLearners = !site.spareLearners;
+    site.spareLearners = spareLearners;
+    return command(site, `set spareLearners to ${spareLearners}`, (replica) => replica.setPolicy({ spareLearners }));
+  },
+
+  deploy,
 };
 
 async function remove(site: Site, voter: ReplicaMachine): Promise<void> {

@@ -2,7 +2,18 @@
 import { Random } from '../random.js';
 import type { PlannedRound } from '../runs/simulator.js';
 
-export const INCIDENTS = ['none', 'blackout', 'wipe', 'lose-voter', 'leave', 'remove', 'swap-voter', 'resize'] as const;
+export const INCIDENTS = [
+  'none',
+  'blackout',
+  'wipe',
+  'lose-voter',
+  'leave',
+  'remove',
+  'swap-voter',
+  'resize',
+  'switch-spares',
+  'deploy',
+] as const;
 export type Incident = (typeof INCIDENTS)[number];
 
 export const FAULTS = [
@@ -26,6 +37,9 @@ export interface ReplicasSetup {
   /** Added to each direction of every link. */
   readonly latencyMs: number;
   readonly snapshotEntries: number;
+  readonly spareLearners: boolean;
+  /** The version of the app before the first deploy. */
+  readonly version: number;
 }
 
 export interface Round extends PlannedRound {
@@ -47,6 +61,8 @@ export function replicasPlanOf(seed: number): ReplicasPlan {
     voters: random.pick([3, 3, 3, 5]),
     latencyMs: random.pick([0, 10, 40]),
     snapshotEntries: random.pick([20, 20, 10_000]),
+    spareLearners: random.chance(0.5),
+    version: random.below(2),
   };
   const rounds = Array.from({ length: ROUNDS }, (_, at) => ({
     at,

@@ -34,6 +34,8 @@ function sendCalls(site: Site, random = Random.of(site.setup.seed, 'traffic')): 
   const machine = random.pick(site.fleet.machines);
   const timeoutMs = random.integer(1, 300);
   if (random.chance(0.4)) void site.read(machine);
+  else if (random.chance(0.25))
+    void site.proposeTwice(machine, random.pick(site.fleet.machines), random.chance(0.3) ? { timeoutMs } : {});
   else if (random.chance(0.8)) void site.propose(machine);
   else if (random.chance(0.5)) void site.propose(machine, () => ({ timeoutMs }));
   else void site.propose(machine, () => ({ signal: AbortSignal.timeout(timeoutMs) }));
@@ -80,6 +82,12 @@ async function expectHealth(site: Site): Promise<void> {
     return failing.length === 0 ? null : `${failing.map(({ name }) => name)} do not serve`;
   });
   await site.expect('tolerance-regained', () => whyDegraded(site));
+  if (!site.spareLearners) return;
+  await site.expect('spares-read', async () => {
+    const lengths = await fleet.done(Promise.all(fleet.machines.map((machine) => site.read(machine))));
+    return lengths.includes(null) ? `the machines read ${JSON.stringify(lengths)} commands` : null;
+  });
+  site.count('reads at every machine');
 }
 
 /** The leader and the machines must agree on the voters. */
@@ -107,5 +115,6 @@ async function expectEqualMembers(site: Site): Promise<void> {
     const { length } = history.commands;
     return lengths.every((found) => found === length) ? null : `the members have ${lengths} of ${length} commands`;
   });
+  site.count('digests', history.digests);
   site.count('states replaced by a snapshot', history.replacedStates);
 }

@@ -4,7 +4,8 @@ import { Mishaps } from '../lives/mishaps.js';
 import { HungUp } from '../machines/base-machine.js';
 import { expectWithin, type WhyNot } from '../machines/poll.js';
 import { FleetSite, type Totals } from '../runs/site.js';
-import { type ListReplica, ReplicaFleet, type ReplicaMachine } from './fleet.js';
+import { Violation } from '../violation.js';
+import { type App, type ListReplica, ReplicaFleet, type ReplicaMachine } from './fleet.js';
 import { CommandList, History } from './history.js';
 import type { ReplicasPlan } from './plan.js';
 
@@ -26,6 +27,9 @@ export class Site extends FleetSite<ReplicasPlan, ReplicaFleet> {
   readonly history = new History((violation) => this.fleet.violated(violation));
   readonly mishaps = new Mishaps(this.fleet);
   wantedVoters = this.setup.voters;
+  spareLearners = this.setup.spareLearners;
+  /** The version of the app that machines get from now on. */
+  version = this.setup.version;
   /** The clients in the background send nothing any more. */
   isIdle = false;
   private proposed = 0;
@@ -40,18 +44,29 @@ export class Site extends FleetSite<ReplicasPlan, ReplicaFleet> {
   }
 
   addMachine(): void {
-    this.fleet.add((name) => ({
+    this.fleet.add((name) => this.appOf(name));
+  }
+
+  appOf(name: string): App {
+    const { version, spareLearners } = this;
+    const options = {
       name,
+      version,
       directory: '/data',
       secret: 'the secret of the simulation',
-      state: () => new CommandList(this.history),
-      policy: { ...POLICY, activeSize: this.setup.voters },
+      state: () => new CommandList(this.history, version),
+      policy: { ...POLICY, activeSize: this.setup.voters, spareLearners },
       // Fewer heartbeats make a run cheaper.
       heartbeatIntervalMs: 200,
       electionTimeoutMs: 1_000,
       snapshotEntries: this.setup.snapshotEntries,
       logger: this.loggerOf(name),
-    }));
+    };
+    const lead: App['lead'] = ({ term }) => {
+      this.history.beganToLead(name, term);
+      this.count('terms led');
+    };
+    return { options, lead };
   }
 
   /** Resolves with the answer, or with the error. An error that the library does not document fails the run. */
@@ -70,7 +85,7 @@ export class Site extends FleetSite<ReplicasPlan, ReplicaFleet> {
 
   /** Resolves with whether a new command was acknowledged. `options` is called in the machine's process. */
   async propose(machine: ReplicaMachine, options?: () => CallOptions): Promise<boolean> {
-    const command = `command ${++this.proposed} of ${machine.name}`;
+    const command = this.newCommand(machine);
     const role = machine.status?.role;
     const answer = await this.call(machine, (replica) => replica.propose(Buffer.from(command), options?.()));
     if (answer instanceof ClusterError) {
@@ -81,6 +96,19 @@ export class Site extends FleetSite<ReplicasPlan, ReplicaFleet> {
     this.history.acknowledged(command, answer);
     this.countAnswer('commands', role);
     return true;
+  }
+
+  /** Sends a new command with an id, and repeats it at `other` unless it was refused. */
+  async proposeTwice(machine: ReplicaMachine, other: ReplicaMachine, options: CallOptions): Promise<void> {
+    const id = this.newCommand(machine);
+    const first = await this.call(machine, (replica) => replica.propose(Buffer.from(id), { ...options, id }));
+    if (first instanceof ClusterError && first.outcome === 'not-applied')
+      return this.history.reportedNotApplied(id, first.message);
+    if (typeof first === 'number') this.history.acknowledged(id, first);
+    const second = await this.call(other, (replica) => replica.propose(Buffer.from(id), { id }));
+    if (second instanceof Error) return;
+    this.history.acknowledged(id, second);
+    this.count(`ids repeated after ${first instanceof Error ? 'an unknown outcome' : 'a result'}`);
   }
 
   /** Resolves with the length of the machine's list; null if the read fails. */
@@ -98,13 +126,21 @@ export class Site extends FleetSite<ReplicasPlan, ReplicaFleet> {
     return expectWithin(this.fleet, invariant, WITHIN_MS, whyNot);
   }
 
+  private newCommand({ name }: ReplicaMachine): string {
+    return `command ${++this.proposed} of ${name}`;
+  }
+
   private countAnswer(calls: string, role: string | null | undefined): void {
     this.answered++;
     if (role) this.count(`${calls} at a ${role}`);
   }
 
   private loggerOf(name: string): ReplicaLogger {
-    const tell = (fields: object, text: string): void => this.tell(`${name}: ${text} ${JSON.stringify(fields)}`);
+    const tell = (fields: object, text: string): void => {
+      this.tell(`${name}: ${text} ${JSON.stringify(fields)}`);
+      if ('code' in fields && fields.code === 'states-differ')
+        this.fleet.violated(new Violation('no-false-difference', `${name}: ${text}`));
+    };
     return { debug() {}, info: tell, warn: tell, error: tell };
   }
 }
