@@ -47,11 +47,11 @@ export async function optionsWith(given: Partial<IdentityOptions>): Promise<Iden
 
 /** A peer port that drops each request until `runs` is called. */
 export async function otherMachine() {
-  let answer: { headers: Record<string, string>; report: ClusterReport } | null = null;
+  let answer: { headers: Record<string, string>; report?: ClusterReport } | null = null;
   const server = createServer((_, response) => {
     machine.requests += 1;
     if (answer === null) response.destroy();
-    else response.writeHead(200, answer.headers).end(JSON.stringify(answer.report));
+    else response.writeHead(answer.report ? 200 : 503, answer.headers).end(JSON.stringify(answer.report));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
@@ -59,6 +59,9 @@ export async function otherMachine() {
   const machine = {
     url,
     requests: 0,
+    starts(peerUrl: string): void {
+      answer = { headers: machineHeaders({ peerUrl, memberId: undefined }) };
+    },
     /** It answers as the leader `id`, and advertises `peerUrl`. */
     runs(id: number, voters: readonly MemberRecord[], more: Partial<ClusterReport> = {}, peerUrl = url): void {
       const members = voters.map((record) => memberView(record, stateOf(voters).confState));

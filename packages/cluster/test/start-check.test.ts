@@ -58,6 +58,14 @@ it('an image of an only voter is refused in place if its cluster has grown since
   await expect(start({ namedUrls: [peer.url], mayJoin: true })).rejects.toThrow('voters that were never added here');
 });
 
+it('a machine that was still starting at its named address counts as named', async () => {
+  const [name, clone] = [await otherMachine(), await otherMachine()];
+  const { start, voters } = await directory(clone.url);
+  name.starts(clone.url);
+  clone.runs(1, voters);
+  expect(await start({ namedUrls: [name.url], mayJoin: true })).toBe(`stands by for ${clone.url}`);
+});
+
 describe('one of several voters at a new address', () => {
   async function moved() {
     const [home, peer] = [await otherMachine(), await otherMachine()];

@@ -31,7 +31,9 @@ export async function surveyMachines(
   own: OwnIdentity,
   knownUrls: readonly string[],
 ): Promise<Survey> {
-  const sightings: Sighting[] = [];
+  const sightings: MemberAnswer[] = [];
+  // A machine may be starting when it is asked at a named URL, and be a member when it is asked at another.
+  const named = new Set<string>();
   const ownUrls: string[] = [];
   const asked = new Set(peerUrls);
   const ask = async (url: string): Promise<void> => {
@@ -42,8 +44,9 @@ export async function surveyMachines(
     await Promise.all(
       destinations.map(async (destination) => {
         for (const answer of await askMachine(destination, dials.peer, dials.client)) {
+          if (namedUrls.includes(url) && answer.kind !== 'silent') named.add(answer.machine?.peerUrl ?? answer.url);
           if (peerUrls.includes(answer.machine?.peerUrl ?? '')) ownUrls.push(answer.url);
-          else if (answer.kind === 'member') sightings.push({ ...answer, isNamed: namedUrls.includes(url) });
+          else if (answer.kind === 'member') sightings.push(answer);
         }
       }),
     );
@@ -53,9 +56,7 @@ export async function surveyMachines(
     await Promise.all(sightings.flatMap((sighting) => listedUrls(own, sighting)).map(ask));
   };
   await withTimeout(askAll(), TIMEOUT_MS);
-  // One member may answer both at a named URL and at a known one.
-  const named = sightings.flatMap(({ isNamed, machine, url }) => (isNamed ? (machine?.peerUrl ?? url) : []));
-  const isNamed = ({ machine, url }: Sighting): boolean => named.includes(machine?.peerUrl ?? url);
+  const isNamed = ({ machine, url }: MemberAnswer): boolean => named.has(machine?.peerUrl ?? url);
   return { sightings: sightings.map((one) => ({ ...one, isNamed: isNamed(one) })), ownUrls: [...ownUrls] };
 }
 
@@ -80,6 +81,6 @@ export function invites(own: OwnIdentity, sighting: Sighting, { peerUrls }: Iden
 }
 
 /** Where the other machine's cluster has this member. */
-function listedUrls(own: OwnIdentity, { report }: Sighting): readonly string[] {
+function listedUrls(own: OwnIdentity, { report }: MemberAnswer): readonly string[] {
   return report.clusterId === own.clusterId ? (report.members.find(({ id }) => id === own.id)?.peerUrls ?? []) : [];
 }
