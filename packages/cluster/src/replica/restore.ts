@@ -6,7 +6,6 @@
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
-import { finishTree } from '@understudy/store/internal';
 import { WalLevel, type WalLevelOptions } from '@understudy/wal-level';
 import type { MemberPlan } from '../bootstrap/decision.js';
 import { newClusterId } from '../directory/force-new-cluster.js';
@@ -38,7 +37,6 @@ export async function restoreMember(
     await promisify(log.append)
       .call(log, { hardState, entries: [], snapshot, mustSync: true })
       .finally(() => closeLog(log));
-    await finishTree(copy.member, dataDir);
   }).catch((cause: unknown) => Promise.reject(restoreError(file, cause)));
   return true;
 }
