@@ -22,7 +22,7 @@ import { buildWhenNeeded } from './src/turbo-build.mjs';
 const COMMANDS = {
   start: { build: 'bundle', module: 'tools/local-cluster/cluster.ts' },
   example: { build: 'bundle', module: 'examples/web-app/three-copies.js' },
-  'example:job-queue': { build: 'bundle', module: 'examples/job-queue/four-machines.js' },
+  'example:job-queue': { build: 'bundle', module: 'examples/job-queue/four-machines.ts' },
   test: { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['quick'] },
   'test:long': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['long'] },
   'test:full': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['full'] },
