@@ -1,8 +1,9 @@
 /** A member of a replicated counter, on `startReplica` and on bare raft-node, with the same log and transport. */
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { type MemoryState, startReplica } from '@understudy/cluster';
+import { defineState, type MemoryState, startReplica } from '@understudy/cluster';
 import { FileStateMachine, RaftNode } from '@understudy/raft-node';
 import { WsTransport } from '@understudy/transport-ws';
 import { WalLevel } from '@understudy/wal-level';
@@ -19,7 +20,12 @@ interface Counter {
   propose(command: Uint8Array): Promise<unknown>;
 }
 
-export const COUNTERS = { cluster: onCluster, 'raft-node': onRaftNode };
+export const COUNTERS = {
+  proposals: onCluster,
+  'proposals with ids': withIds,
+  'typed commands': withTypes,
+  'raft-node': onRaftNode,
+};
 
 function newState(): MemoryState<number> {
   let bytes = 0;
@@ -33,6 +39,23 @@ function newState(): MemoryState<number> {
 async function onCluster(options: CounterOptions): Promise<Counter> {
   const replica = await startReplica({ ...options, state: newState });
   return { isLeader: () => replica.status().isLeader, propose: (command) => replica.propose(command) };
+}
+
+async function withIds(options: CounterOptions): Promise<Counter> {
+  const replica = await startReplica({ ...options, state: newState });
+  return {
+    isLeader: () => replica.status().isLeader,
+    propose: (command) => replica.propose(command, { id: randomUUID() }),
+  };
+}
+
+async function withTypes(options: CounterOptions): Promise<Counter> {
+  const state = defineState({
+    initial: { bytes: 0 },
+    commands: { add: (counter, data: Uint8Array) => (counter.bytes += data.length) },
+  });
+  const replica = await startReplica({ ...options, state });
+  return { isLeader: () => replica.status().isLeader, propose: (command) => replica.propose('add', command) };
 }
 
 async function onRaftNode({ directory, url, peers, secret }: CounterOptions): Promise<Counter> {

@@ -11,9 +11,11 @@ import type { PairsOptions } from '../pairs.js';
 import { print } from '../print.js';
 import { SMALL_BYTES } from '../shapes.js';
 import { shown } from '../table.js';
-import type { CounterOptions } from './counters.js';
+import type { COUNTERS, CounterOptions } from './counters.js';
 import type { Load, LoadResult } from './member.js';
 
+/** Each is compared with plain proposals on raft-node. */
+const KINDS = ['proposals', 'proposals with ids', 'typed commands'] as const;
 const PROPOSERS = [1000, 64, 1];
 const WARM_UP_SECONDS = 2;
 /** The speed of a machine drifts within seconds, so both sides stay up and take short turns. */
@@ -25,7 +27,6 @@ interface Side {
   readonly members: readonly ChildProcess[];
 }
 
-/** The sides of `comparison` are keys of `COUNTERS`. */
 export async function benchLibrary(
   comparison: Comparison,
   { runs, scale }: Pick<PairsOptions, 'runs' | 'scale'>,
@@ -33,16 +34,23 @@ export async function benchLibrary(
   const [first = '', second = ''] = comparison.sides;
   for (let pair = 1; pair <= runs; pair += 1) {
     print(`pair ${pair} of ${runs}`);
-    await withMembers(first, (one) =>
-      withMembers(second, async (other) => {
-        for (const proposers of PROPOSERS) await compare(comparison, [one, other], proposers, scale);
-      }),
-    );
+    for (const kind of KINDS) {
+      await withMembers(kind, (ours) =>
+        withMembers('raft-node', async (theirs) => {
+          const sides = [
+            { name: first, members: ours },
+            { name: second, members: theirs },
+          ];
+          for (const proposers of PROPOSERS) await compare(comparison, kind, sides, proposers, scale);
+        }),
+      );
+    }
   }
 }
 
 async function compare(
   comparison: Comparison,
+  kind: string,
   sides: readonly Side[],
   proposers: number,
   scale: number,
@@ -53,26 +61,31 @@ async function compare(
     for (const result of turn % 2 === 0 ? results : results.toReversed())
       result.perSecond += (await throughput(result.side.members, proposers, TURN_SECONDS * scale)) / TURNS;
   }
-  const name = `proposals, ${shown(proposers)} at a time`;
+  const name = `${kind}, ${shown(proposers)} at a time`;
   for (const { side, perSecond } of results) {
     comparison.add(side.name, { name, unit: '/s', better: 'more' }, perSecond);
     print(`  ${side.name}, ${name}: ${shown(perSecond, '/s')}`);
   }
 }
 
-async function withMembers(side: string, work: (side: Side) => Promise<void>): Promise<void> {
+async function withMembers(
+  counter: keyof typeof COUNTERS,
+  work: (members: Side['members']) => Promise<void>,
+): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'understudy-bench-'));
   const peers = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
   const secret = randomUUID();
   const members = peers.map((url, at) => {
     const options: CounterOptions = { directory: join(folder, String(at)), url, peers, secret };
     // Without this process's source condition, the members run the built packages.
-    return fork(new URL('member.ts', import.meta.url), [side, JSON.stringify(options)], { execArgv: ['--import=tsx'] });
+    return fork(new URL('member.ts', import.meta.url), [counter, JSON.stringify(options)], {
+      execArgv: ['--import=tsx'],
+    });
   });
   const exited = Promise.allSettled(members.map((member) => once(member, 'exit')));
   try {
     await Promise.all(members.map(nextMessage));
-    await work({ name: side, members });
+    await work(members);
   } finally {
     for (const member of members) member.kill('SIGKILL');
     await exited;
