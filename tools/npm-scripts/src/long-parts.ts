@@ -19,7 +19,7 @@ const PARTS = {
   },
   install: { about: 'installs from a git URL, with each package manager', paths: /\/e2e\/install\./ },
   packages: {
-    about: 'the libraries under fuzzing and faults, the job queue, the tests of the last release',
+    about: 'the libraries under fuzzing and faults, replicated apps, the tests of the last release',
     paths: /^packages\/|\/released-programs\./,
   },
   server: { about: 'scaled replicas, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },

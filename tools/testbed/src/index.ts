@@ -9,7 +9,15 @@ export { KubeAccess } from './kube-access.js';
 export type { KubeApi } from './kube-api.js';
 export { lacks, type Program, reportLack } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
-export { lacksReleases, RELEASES, type Release, releasedServer, releaseOf, unpackRelease } from './releases.js';
+export {
+  lacksReleases,
+  RELEASES,
+  type Release,
+  releasedPackage,
+  releasedServer,
+  releaseOf,
+  unpackRelease,
+} from './releases.js';
 export { MAX_SEED, seededRandom, testSeed } from './seed.js';
 export { type Exit, ServerProcess } from './server-process.js';
 export { type Size, sized } from './size.js';

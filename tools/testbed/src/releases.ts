@@ -3,12 +3,13 @@ import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { cacheFolder } from './cache-folder.js';
 import { reportLack } from './lacks.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+const PNPM = join(ROOT, 'node_modules', '.bin', 'pnpm');
 const run = promisify(execFile);
 
 export interface Release {
@@ -59,7 +60,7 @@ export async function releasedServer(release: Release): Promise<string> {
   const built = join(folder, 'built');
   if (!existsSync(built)) {
     await unpackRelease(release, folder);
-    const pnpm = (...args: string[]) => run(join(ROOT, 'node_modules', '.bin', 'pnpm'), args, { cwd: folder });
+    const pnpm = (...args: string[]) => run(PNPM, args, { cwd: folder });
     await pnpm('install', '--frozen-lockfile');
     // Before there was one recipe for the bundles, tsup made the server's.
     const hasRecipe = existsSync(join(folder, 'tools', 'npm-scripts', 'bundle', 'recipe.mjs'));
@@ -68,4 +69,16 @@ export async function releasedServer(release: Release): Promise<string> {
     await writeFile(built, '');
   }
   return join(folder, 'apps', 'server', 'bin', 'understudy.js');
+}
+
+/** Resolves to the URL of the main module of one of its packages, which is built once. */
+export async function releasedPackage(release: Release, name: string): Promise<string> {
+  await releasedServer(release);
+  const cwd = join(cacheFolder('releases'), release.commit);
+  const built = join(cwd, `built-${name}`);
+  if (!existsSync(built)) {
+    await run(PNPM, ['--filter-prod', `@understudy/${name}...`, 'run', 'bundle'], { cwd });
+    await writeFile(built, '');
+  }
+  return pathToFileURL(join(cwd, 'packages', name, 'dist', 'index.js')).href;
 }

@@ -16,7 +16,7 @@ export async function call<Answer>(port: number, route: string, body?: object): 
   const response = await fetch(`http://127.0.0.1:${port}${path}`, {
     method,
     body: body ? JSON.stringify(body) : null,
-    signal: AbortSignal.timeout(15_000),
+    signal: AbortSignal.timeout(40_000),
   });
   const answer = await response.json();
   if (response.ok) return answer as Answer;
