@@ -69,6 +69,19 @@ it('an only voter keeps its data beside a second leader, and reports it until it
   expect(standBy).not.toHaveBeenCalled();
 });
 
+it('a second leader is ahead only if it was named, and stays so while the named machine restarts', async () => {
+  const [named, other] = [await otherMachine(), await otherMachine()];
+  const voters = [{ ...SELF, peerUrls: [HERE, other.url] }, voter(2, other.url), voter(3, named.url)];
+  const { round, status } = await running(voters.slice(0, 1), { leader: 1, namedUrls: [named.url], mayJoin: true });
+  const seen = [];
+  for (const step of [() => other.runs(2, voters), () => named.runs(3, voters), () => named.starts(named.url)]) {
+    step();
+    await round();
+    seen.push(status.secondLeader?.isAhead);
+  }
+  expect(seen).toEqual([false, true, true]);
+});
+
 it.each([true, false])('an image stands by only if its host may give up data: %s', async (autoRecover) => {
   const { round, standBy } = await image({ arbiter: { autoRecover } });
   await round();

@@ -146,7 +146,7 @@ export const CONDITIONS = {
     probes: ['reader'],
   },
   'second-leader': {
-    meaning: 'a copy of this only voter leads more voters',
+    meaning: 'the flags of this only voter name a copy of it that leads more voters',
     gate: 'execution',
     blocks: 'data calls that need the leader',
     check: 'linearizable_read',

@@ -62,7 +62,9 @@ export class ConflictReports {
     const detail = explainSecondLeader(fork);
     if (status.secondLeader === null) logger.error({ code: 'second-leader' }, detail);
     const hasGrown = fork.report.members.some(({ id, isLearner }) => id !== own.id && !isLearner);
-    status.secondLeader = { detail, isAhead: own.history !== null && fork.isNamed && hasGrown };
+    // The named machine may restart while others of the fork answer.
+    const wasNamed = fork.isNamed || status.secondLeader?.isAhead === true;
+    status.secondLeader = { detail, isAhead: own.history !== null && wasNamed && hasGrown };
   }
 
   separate({ clusterId }: OwnIdentity, others: readonly Finding[]): void {

@@ -139,7 +139,8 @@ export class RunningCheck implements Check {
     const ours = findings.filter(({ action }) => action === 'connect');
     const reported = findings.filter(({ action }) => action === 'report');
     const strangers = reported.filter(({ relation }) => relation === 'foreign' || relation === 'successor');
-    const fork = reported.find((finding) => !strangers.includes(finding));
+    const forks = reported.filter((finding) => !strangers.includes(finding));
+    const fork = forks.find(({ isNamed }) => isNamed) ?? forks[0];
     this.#reports.fork(own, fork);
     const separate = strangers.filter((stranger) => this.#wasMeantAsPeer(own, stranger));
     this.#reports.separate(own, separate);
