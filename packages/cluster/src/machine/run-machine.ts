@@ -119,7 +119,7 @@ export class Machine<Member extends MemberMode, Standby extends StandbyMode = St
         await this.#setAside(mode.memberId, end.cluster, end.reason === undefined);
         return { kind: 'left' };
       }
-      if (end.kind === 'removed') kind = 'removed';
+      if (mode.kind === 'peer') kind = end.kind === 'removed' ? 'removed' : 'stopped';
       if (!this.#isStopping) await this.#openNext(end, mode.memberId);
     }
     return { kind };
