@@ -62,3 +62,10 @@ it('a verdict names the last agreement, survives a save, and goes with its membe
   comparison.retain([2, 3]);
   expect(round(comparison, '---')).toBe('');
 });
+
+it('the survivor of a recovery serves at once', () => {
+  const comparison = new Comparison();
+  round(comparison, 'baa');
+  comparison.retain([1]);
+  expect(comparison.differing).toEqual([]);
+});

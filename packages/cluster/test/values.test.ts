@@ -72,6 +72,15 @@ it('a saved state gains the fields that newer code adds, but not those that a co
   expect(upgraded.data).toEqual({ kept: 1, added: 2 });
 });
 
+it('a rollback drops the fields of the newer code, unless they were used', () => {
+  const commands = { nothing: () => undefined };
+  const upgraded = defineState({ initial: { kept: 1, unused: [], used: [0] }, commands })();
+  upgraded.data.used.push(1);
+  const old = defineState({ initial: { kept: 1 }, commands })();
+  old.restore(upgraded.serialize());
+  expect(old.data).toEqual({ kept: 1, used: [0, 1] });
+});
+
 it.each([
   [{ initial: 0, commands: { a() {} } }, 'initial: must be an object'],
   [{ initial: { a: new (class Own {})() }, commands: { a() {} } }, 'your own classes'],

@@ -69,7 +69,8 @@ export class StateChecks {
     const agreedIndex = Math.min(...differing.map((one) => one.agreedIndex));
     const isCertain = differing.some(({ verdict }) => verdict !== 'may-differ');
     const since = agreedIndex === 0 ? 'no comparison has found them equal' : `they last agreed at index ${agreedIndex}`;
-    const found = `${isCertain ? 'the state' : 'the result of serialize()'} differs between ${namesOf(differing)} and other members; ${since}`;
+    const others = differing.length < state.members.list().length ? ' and other members' : '';
+    const found = `${isCertain ? 'the state' : 'the result of serialize()'} differs between ${namesOf(differing)}${others}; ${since}`;
     const effect = !isCertain
       ? 'The states may still be equal; give them a digest() to be sure'
       : outvoted.length === 0
@@ -86,8 +87,7 @@ export class StateChecks {
     const costMs = Math.max(this.#digestMs, methodOf(readable) === 'serialize' ? (lastSave?.blockedMs ?? 0) : 0);
     const usualMs = Math.min(ROUND_MS, ROUND_HEARTBEATS * this.#config.heartbeatIntervalMs);
     if (performance.now() - this.#roundAtMs < Math.max(usualMs, costMs / MAX_SHARE)) return false;
-    const hasSubject = members.list().length > 1 || comparison.differing.length > 0;
-    return hasSubject && (changedIndex > comparison.index || comparison.isUnsettled);
+    return members.list().length > 1 && (changedIndex > comparison.index || comparison.isUnsettled);
   }
 
   /** Null if the state has none. A faulty `digest` must not stop a member that works. */

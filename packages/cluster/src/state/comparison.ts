@@ -81,8 +81,9 @@ export class Comparison {
     this.#decide(memberIds.every(hasReported));
   }
 
-  /** Forgets all other members. */
+  /** Forgets all other members. The last one, as after a recovery, differs from nobody. */
   retain(memberIds: readonly number[]): void {
+    if (memberIds.length < 2) this.#standings.clear();
     for (const id of this.#standings.keys()) if (!memberIds.includes(id)) this.#standings.delete(id);
     this.#round = {
       ...this.#round,

@@ -66,6 +66,8 @@ export class DefinedState<Data extends object> implements MemoryState {
   data: Data;
   /** The fields of `initial`. */
   readonly fields: readonly string[];
+  /** The digest of each of them. */
+  readonly #initialDigests: ReadonlyMap<string, string>;
   readonly #initial: Uint8Array;
   readonly #commands: Commands<Data>;
 
@@ -74,6 +76,7 @@ export class DefinedState<Data extends object> implements MemoryState {
     this.#commands = commands;
     this.data = decodeData(initial);
     this.fields = Array.isArray(this.data) ? [] : Object.keys(this.data).sort();
+    this.#initialDigests = new Map(this.fields.map((field) => [field, canonicalText(this.data[field as keyof Data])]));
   }
 
   apply({ index, data, version = 0 }: LoggedCommand): unknown {
@@ -88,15 +91,17 @@ export class DefinedState<Data extends object> implements MemoryState {
   }
 
   serialize(): Uint8Array {
-    return serialize([this.fields, this.data]);
+    return serialize([this.#initialDigests, this.data]);
   }
 
   restore(bytes: Uint8Array): void {
-    const [known, data] = decodeData<[string[], Data]>(bytes);
+    const [known, data] = decodeData<[Map<string, string>, Data]>(bytes);
+    // After a rollback, an unused field of the newer code would make this member differ from those that never ran it.
+    for (const [field, digest] of known)
+      if (!this.#initialDigests.has(field) && canonicalText(data[field as keyof Data]) === digest)
+        delete data[field as keyof Data];
     // A known field that is missing was deleted by a command.
-    const added = this.fields.filter(
-      (field) => !known.includes(field) && !Object.hasOwn(data, field),
-    ) as (keyof Data)[];
+    const added = this.fields.filter((field) => !known.has(field) && !Object.hasOwn(data, field)) as (keyof Data)[];
     const initial = added.length === 0 ? data : decodeData<Data>(this.#initial);
     for (const field of added) data[field] = initial[field];
     this.data = data;
