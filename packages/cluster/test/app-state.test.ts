@@ -4,6 +4,7 @@ import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it } from 'vitest';
 import { newMemberRecord } from '../src/records/member-record.js';
+import { Versions } from '../src/replica/versions.js';
 import { ClusterStateMachine } from '../src/state/cluster-state-machine.js';
 import { encodeComparison, encodeEntry, RAISE_VERSION, USER_COMMAND } from '../src/state/entries.js';
 import { Words } from './machines.js';
@@ -36,6 +37,15 @@ it('a state in memory is saved when the log has grown by its size', async () => 
 it('the version rises no higher than every member has published, and never falls', async () => {
   const { state, apply } = await open([2, 1, 2]);
   expect([2, 1, 0].map((version) => apply(raise(version)) ?? state.appVersion)).toEqual([0, 1, 1]);
+});
+
+it("a standby is outdated below the version in force, whatever the leader's own is", async () => {
+  const { state, apply } = await open([2, 1, 2]);
+  const versions = new Versions({ state } as never, { version: 2 } as never);
+  const outdated = () => [undefined, 0, 1, 2].filter((version) => versions.isOutdated(version));
+  expect(outdated()).toEqual([]);
+  apply(raise(1));
+  expect(outdated()).toEqual([undefined, 0]);
 });
 
 it('a member that was downgraded while the version rose applies nothing more', async () => {

@@ -1,19 +1,27 @@
 import { RaftNodeError } from '@understudy/raft-node';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { CallChannel } from '../src/channel/call-channel.js';
+import type { RunningReplica } from '../src/index.js';
 import { PLAIN_DIAL } from '../src/net/dial.js';
 import { formatId } from '../src/records/member-id.js';
 import { StandbyLoop } from '../src/standby/standby-loop.js';
-import { SECRET, startAll } from './machines.js';
+import { SECRET, startAll, type Words } from './machines.js';
 import { onlyVoter } from './running-member.js';
 
 const LOST = Object.assign(new RaftNodeError('not-leader', 'the leader has changed'), { outcome: 'unknown' });
 
-it('a leader that no quorum confirms answers neither a read nor an operator', async () => {
+it('a leader that no quorum confirms answers no read, watch or operator', async () => {
   const { voter, other, node } = await onlyVoter();
   const { replica } = voter;
   vi.spyOn(node, 'readBarrier').mockRejectedValue(new RaftNodeError('timeout', 'no quorum'));
-  const calls = [voter.words(), replica.members.list(), replica.explain(), replica.members.addLearner(other.url)];
+  const watched = (replica as RunningReplica<Words>).watch(() => 0).next();
+  const calls = [
+    voter.words(),
+    watched,
+    replica.members.list(),
+    replica.explain(),
+    replica.members.addLearner(other.url),
+  ];
   expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => ({ reason: { code: 'timeout' } })));
 });
 

@@ -63,6 +63,26 @@ it('a digest ignores the order of keys, and nothing else', () => {
   expect(new Set(values.map((value) => canonicalText(value))).size).toBe(values.length);
 });
 
+it('a command gets exactly its input, whether JSON can hold it or not', () => {
+  const echo = defineState({ initial: {}, commands: { echo: (_state, input: unknown) => input } });
+  const inputs = [
+    undefined,
+    null,
+    1.5,
+    -0,
+    Infinity,
+    2n,
+    'é\ud800',
+    { a: [true] },
+    { a: undefined },
+    new Array(1),
+    [new Date(1)],
+    new Set([1]),
+    Buffer.of(1),
+  ];
+  expect(inputs.map((input) => echo().apply({ index: 1, data: echo.encode('echo', input) }))).toStrictEqual(inputs);
+});
+
 it('a saved state gains the fields that newer code adds, but not those that a command has deleted', () => {
   const commands = { nothing: () => undefined };
   const old = defineState({ initial: { kept: 1, deleted: 1 }, commands })();

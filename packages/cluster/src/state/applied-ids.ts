@@ -4,13 +4,16 @@
  */
 
 import { deserialize, serialize } from 'node:v8';
+import { fitsJson } from './values.js';
 
 /** Part of the format: all members must forget an id at the same entry. */
 export const MAX_IDS = 50_000;
 export const MAX_RESULT_CHARACTERS = 8 * 1024 * 1024;
+/** A structured clone begins with the byte 0xff, and no JSON with this character. */
+const CLONE_START = '/';
 
-/** A number stands for itself, a string is a structured clone in base64, and null is a result that is not kept. */
-type Row = [id: string, index: number, result: number | string | null];
+/** The result is JSON or a structured clone in base64; null if it is not kept. */
+type Row = [id: string, index: number, result: string | null];
 
 export interface SavedIds {
   readonly forgottenIndex: number;
@@ -46,7 +49,7 @@ export class AppliedIds {
   resultOf(id: string): { readonly value: unknown } | null {
     const result = this.#byId.get(id)?.[2] ?? null;
     if (result === null) return null;
-    return { value: typeof result === 'number' ? result : deserialize(Buffer.from(result, 'base64')) };
+    return { value: result.startsWith(CLONE_START) ? deserialize(Buffer.from(result, 'base64')) : JSON.parse(result) };
   }
 
   add(id: string, index: number, result: unknown): void {
@@ -68,15 +71,14 @@ export class AppliedIds {
     this.#ring[this.#count % MAX_IDS] = row;
     this.#byId.set(row[0], row);
     this.#count += 1;
-    if (typeof row[2] === 'string') this.#characters += row[2].length;
+    this.#characters += row[2]?.length ?? 0;
     while (this.#characters > MAX_RESULT_CHARACTERS) this.#dropResult();
   }
 
   #dropResult(): void {
     const row = this.#ring[this.#firstWithResult % MAX_IDS] as Row;
     this.#firstWithResult += 1;
-    if (typeof row[2] !== 'string') return;
-    this.#characters -= row[2].length;
+    this.#characters -= row[2]?.length ?? 0;
     row[2] = null;
   }
 }
@@ -85,9 +87,8 @@ const UNDEFINED = serialize(undefined).toString('base64');
 
 function encodeResult(result: unknown): Row[2] {
   if (result === undefined) return UNDEFINED;
-  if (typeof result === 'number' && Number.isFinite(result)) return result;
   try {
-    const text = serialize(result).toString('base64');
+    const text = fitsJson(result) ? JSON.stringify(result) : serialize(result).toString('base64');
     // One result must not displace all others.
     return text.length <= MAX_RESULT_CHARACTERS / 2 ? text : null;
   } catch {

@@ -1,11 +1,11 @@
-/** A state in memory from plain data and named functions. Inputs and saves are structured clones. */
+/** A state in memory from plain data and named functions. A save is a structured clone, and so is a command unless JSON suffices. */
 
 import { isDeepStrictEqual, types } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import { ClusterError, invalidArgument } from '../runtime/errors.js';
 import type { LoggedCommand, MemoryState } from './contracts.js';
 import { MAX_NAME_CHARACTERS } from './entries.js';
-import { canonicalText } from './values.js';
+import { canonicalText, fitsJson } from './values.js';
 
 /**
  * Each function changes `state` in place, and must be synchronous and deterministic. A throw rejects the call, but undoes
@@ -24,7 +24,9 @@ export interface StateDefinition<Data, Functions extends Commands<Data>> {
   encode<Name extends keyof Functions & string>(name: Name, input: Parameters<Functions[Name]>[1]): Uint8Array;
 }
 
-/** The key under which a result holds what its function has thrown. */
+const CLONE_START = 0xff;
+const UTF8 = new TextDecoder();
+/** The field in which a result holds what its function has thrown. */
 const THROWN = 'understudy.thrown';
 
 interface Thrown {
@@ -45,8 +47,10 @@ export function defineState<Data extends object, Functions extends Commands<Data
     throw invalidArgument('initial', 'must be an object of plain data, without instances of your own classes');
   checkCommands(commands);
   const encode = (name: string, input: unknown): Uint8Array => {
-    if (typeof name === 'string' && Object.hasOwn(commands, name)) return encodeData('input', [name, input]);
-    throw invalidArgument('command', `must be one of ${Object.keys(commands).join(', ')}`);
+    if (typeof name !== 'string' || !Object.hasOwn(commands, name))
+      throw invalidArgument('command', `must be one of ${Object.keys(commands).join(', ')}`);
+    const command = input === undefined ? [name] : [name, input];
+    return fitsJson(command) ? Buffer.from(JSON.stringify(command)) : encodeData('input', command);
   };
   return Object.assign(() => new DefinedState<Data>(initial, commands), { commands, encode });
 }
@@ -80,7 +84,7 @@ export class DefinedState<Data extends object> implements MemoryState {
   }
 
   apply({ index, data, version = 0 }: LoggedCommand): unknown {
-    const [name, input]: [string, never] = deserialize(data);
+    const [name, input]: [string, never] = data[0] === CLONE_START ? deserialize(data) : JSON.parse(UTF8.decode(data));
     // The other members have applied it, so this one must not go on without it.
     if (!Object.hasOwn(this.#commands, name)) throw new Error(`this code has no command ${JSON.stringify(name)}`);
     try {

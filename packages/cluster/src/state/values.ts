@@ -1,10 +1,12 @@
-/** Copies and digests of the values in a user's state. */
+/** Copies, checks and digests of the values in a user's state. */
 
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
 
 /** A longer description of a part is replaced by its hash, which bounds the memory. */
 const MAX_TEXT_CHARACTERS = 256;
+/** This limit also ends a cycle. */
+const MAX_JSON_DEPTH = 8;
 
 /** A deep copy. Unlike `structuredClone`, it keeps buffers, prototypes and the fields of errors, and it is cheap. */
 export function copyValue<Value>(value: Value, copies?: Map<object, object>): Value {
@@ -46,11 +48,23 @@ function isOpaque(value: object): boolean {
   );
 }
 
+/** Whether JSON restores the value exactly. It costs a fraction of a structured clone. */
+export function fitsJson(value: unknown, depth = 0): boolean {
+  if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
+  if (typeof value !== 'object' || depth === MAX_JSON_DEPTH) return false;
+  const parts = Object.values(value);
+  const isPlain = Array.isArray(value)
+    ? parts.length === value.length
+    : Object.getPrototypeOf(value) === Object.prototype;
+  return isPlain && parts.every((part) => fitsJson(part, depth + 1));
+}
+
 /** Equal for equal values, in whatever order objects, maps and sets were filled. Throws if the value contains itself. */
 export function canonicalText(value: unknown, parents = new Set<object>()): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? `${value}n` : String(value);
-  if (parents.has(value)) throw new TypeError('the state contains a cycle; refer to other records by their keys');
+  if (parents.has(value)) throw new TypeError('the state contains a cycle; refer to other records by their ids');
   parents.add(value);
   const text = describeObject(value, (part) => canonicalText(part, parents));
   parents.delete(value);
