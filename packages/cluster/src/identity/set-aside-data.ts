@@ -6,11 +6,11 @@
 import assert from 'node:assert';
 import { join } from 'node:path';
 import type { Disk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
 import { dataDirectoryOf, ownerOfArchive, setMemberAside } from '../directory/data-directory.js';
 import { whyOtherCluster } from './compare.js';
 import type { OwnCluster } from './identity.js';
 import { asInitialDirectories } from './initial-directories.js';
-import { readText, writeDurably } from '@understudy/store/internal';
 
 const RECEIPT_FILE = 'removed-from';
 /** The newest folders are kept in any case, for a recovery after the loss of the last voter. */
