@@ -2,8 +2,10 @@ import { EventEmitter, once } from 'node:events';
 import type { Mvcc } from '@understudy/mvcc';
 import { PutRequest, RangeRequest, type RangeStreamResponse, SortTarget } from '@understudy/protocol';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
+import { LadderTable } from '@understudy/state-machine';
 import { expect, it, vi } from 'vitest';
 import { addRangeStream } from '../src/kv/range-stream.js';
+import { defaultFindings } from '../src/member/compat/released-member.js';
 import { openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const KEYS = 300;
@@ -11,7 +13,8 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 function openStream(mvcc: Mvcc, sink: object): TypedStreamHandler<RangeRequest> {
   const member = {
-    state: { mvcc },
+    state: { mvcc, ladder: new LadderTable() },
+    findings: defaultFindings(),
     memory: roomOf(mvcc),
     header: () => undefined,
     config: { maxRequestBytes: 20_000, initialRootPassword: null },
