@@ -13,7 +13,7 @@ const SHARES_THE_MACHINE = [
   /^tools\/simulator\/test\/(coverage|ladder|scaled-lives|shrink|standbys)\./,
   /^apps\/server\/test\/e2e\/(bootstrap|join-by-name|lost-zone|pod-operations|pods|replace-all|\w+-races)\./,
   /^apps\/console\/test\/e2e\/(cluster|confirmations|keys|operations|reach)\./,
-  /\/e2e\/(flapping-voter|member-faults|small-volume|killed-offline|manual|certificates|tokens|etcdctl|fuzz)\./,
+  /\/e2e\/(flapping-voter|member-faults|small-volume|killed-offline|manual-\w+|certificates|tokens|etcdctl|fuzz)\./,
   /^packages\/embedded\/test\/e2e\/(generations|kept-data)\./,
 ];
 /** They only compute, on virtual time, while most other parts wait. */

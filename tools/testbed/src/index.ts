@@ -9,6 +9,7 @@ export { KubeAccess } from './kube-access.js';
 export type { KubeApi } from './kube-api.js';
 export { lacks, type Program, reportLack } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
+export { type Block, expectOutput, readBlocks } from './page-blocks.js';
 export {
   lacksReleases,
   RELEASES,
@@ -18,6 +19,7 @@ export {
   releaseOf,
   unpackRelease,
 } from './releases.js';
+export type { Variation } from './same-output.js';
 export { MAX_SEED, seededRandom, testSeed } from './seed.js';
 export { type Exit, ServerProcess } from './server-process.js';
 export { type Size, sized } from './size.js';

@@ -1,29 +1,68 @@
 // Follows the pages of docs/ as an operator would: each block of commands is typed, as it stands, on the machines that its
-// first line names.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+// first line names, and must print the output that the page shows.
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
-import { expect, onTestFinished } from 'vitest';
-import { Machines } from './machines.js';
+import {
+  type Block,
+  expectOutput,
+  readBlocks,
+  SERVER_BIN,
+  ServerProcess,
+  type Variation,
+  waitUntil,
+} from '@understudy/testbed';
+import { describe, expect, onTestFinished } from 'vitest';
+import { Machines, obstacle } from './machines.js';
 import { type Ended, runProgram } from './processes.js';
 
 const CTL = fileURLToPath(new URL('../../bin/understudyctl.js', import.meta.url));
 /** A block has several commands, and the machine may be busy. */
 const BLOCK_MS = 180_000;
 const READY = 'ready to serve client requests';
+/** The last lines of a block, if they only look at the cluster and can therefore be repeated. */
+const OBSERVATIONS = /(?<!.)(ctl (--\S+ (\S+ )?)*(status|get|endpoint|(member|standby|alarm|backup) list)\b.*\n)+$/;
+
+const reason = await obstacle();
+
+interface FollowOptions extends Variation {
+  /** The machines, if not those that the block names. The page shows the output of the first. */
+  readonly on?: readonly number[];
+  /** The block shows a refusal, so it must exit with an error. */
+  readonly fails?: boolean;
+  /** The whole block is safe to repeat until it prints what the page shows. */
+  readonly repeat?: boolean;
+}
+
+/** Skips the tests if this system cannot give the machines their network. */
+export function describeManual(subject: string, tests: () => void): void {
+  const title = `the manual on ${subject}${reason === undefined ? '' : ` (NOT TESTED: ${reason})`}`;
+  describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, tests);
+}
 
 /** The blocks of a page, or of one section, that begin with `# on n1`, or with other machines. */
-export function blocksOf(page: string, heading?: string): string[] {
-  const text = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), 'utf8');
-  const section = heading === undefined ? text : text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
-  if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
-  return [...section.matchAll(/```sh\n(# on [^`]*)```/g)].map(([, block]) => block as string);
+function blocksOf(page: string, heading?: string): Block[] {
+  const blocks = readBlocks(fileURLToPath(new URL(`../../../../docs/${page}`, import.meta.url))).filter(
+    (block) => block.commands.startsWith('# on ') && (heading === undefined || block.heading === heading),
+  );
+  if (blocks.length === 0) throw new Error(`${page} has no commands${heading ? ` under "${heading}"` : ''}`);
+  return blocks;
+}
+
+/** The commands that start n1, n2 and n3. */
+export const START_VOTERS = (blocksOf('machines.md')[0] as Block).commands;
+
+/** Three voters with one key, and further machines that run nothing yet. */
+export async function threeVoters(machines = 3): Promise<Operator> {
+  const operator = await Operator.of(machines);
+  await operator.follow(START_VOTERS);
+  await operator.run(1, 'ctl put hello world');
+  return operator;
 }
 
 /** Returns those blocks one at a time. The test fails if it leaves one out. */
-export function read(page: string, heading?: string): () => string {
+export function read(page: string, heading?: string): () => Block {
   const left = blocksOf(page, heading);
   onTestFinished(({ task }) => {
     if (task.result?.state !== 'fail') expect(left).toEqual([]);
@@ -47,14 +86,21 @@ export class Operator {
     return operator;
   }
 
-  /** Types the block on its machines, and returns what it prints. If it starts servers, waits until they are ready. */
-  async follow(block: string, on: readonly number[] = machinesOf(block)): Promise<string> {
-    const printed = on.map((n) => {
-      const own = block
-        .replace(/^name=n\d/m, `name=n${n}`)
-        .replace(/ address=[\d.]+/, ` address=10.0.0.${n}`)
-        .replace(' zone=a', ` zone=${'abc'[(n - 1) % 3]}`);
-      return /^understudy\b/m.test(block) ? this.serve(n, own) : this.run(n, own);
+  /**
+   * Types the block on its machines, compares the output with the page, and returns it. If the block starts servers,
+   * waits until they are ready; their output is the log.
+   */
+  async follow(block: Block | string, options: FollowOptions = {}): Promise<string> {
+    const commands = typeof block === 'string' ? block : block.commands;
+    const printed = (options.on ?? machinesOf(commands)).map(async (n, position) => {
+      const script = adapted(commands, n);
+      const shown = typeof block !== 'string' && block.output !== undefined && position === 0 ? block : null;
+      if (/^understudy\b/m.test(script) && !options.fails) {
+        await this.serve(n, script);
+        if (shown !== null) await expectOutput(shown, () => this.server(n).output, options);
+        return '';
+      }
+      return shown === null ? this.type(n, script, options) : this.compare(n, script, shown, options);
     });
     return (await Promise.all(printed)).join('');
   }
@@ -81,14 +127,31 @@ export class Operator {
     return this.servers.get(n) ?? expect.fail(`n${n} was never started`);
   }
 
-  private async serve(n: number, script: string): Promise<string> {
+  /** Changes the cluster once, and then looks at it until it has settled. */
+  private async compare(n: number, script: string, shown: Block, options: FollowOptions): Promise<string> {
+    const split = options.repeat ? 0 : script.search(OBSERVATIONS);
+    if (split < 0) return expectOutput(shown, await this.type(n, script, options), options);
+    const [changes, observations] = [script.slice(0, split), script.slice(split)];
+    const changed = await this.type(n, changes, {});
+    const exports = changes.match(/^export (.*\\\n)*.*\n/gm)?.join('') ?? '';
+    const observe = async () => changed + (await this.attempt(n, `exec 2>&1\n${exports}${observations}`)).stdout;
+    return expectOutput(shown, observe, options);
+  }
+
+  /** Returns both streams in the order in which a terminal shows them. */
+  private async type(n: number, script: string, { fails = false }: FollowOptions): Promise<string> {
+    const { code, stdout } = await this.attempt(n, `exec 2>&1\n${script}`);
+    expect(code !== 0, `${script}\n${stdout}\nexit code ${code}`).toBe(fails);
+    return stdout;
+  }
+
+  private async serve(n: number, script: string): Promise<void> {
     const server = new ServerProcess('nsenter', this.shellOn(n, script));
     this.servers.set(n, server);
     server.start();
     await waitUntil(`n${n} is ready`, () => server.output.includes(READY) || !server.running);
     expect(server.output).toContain(READY);
     expect(server.output).not.toContain('this machine publishes');
-    return '';
   }
 
   /** A shell in the machine's home, with the programs that the manual installs. */
@@ -113,4 +176,12 @@ export class Operator {
 
 function machinesOf(block: string): number[] {
   return [...block.slice(0, block.indexOf('\n')).matchAll(/n(\d)/g)].map(([, n]) => Number(n));
+}
+
+/** A block for several machines has the name, address and zone of the first. */
+function adapted(commands: string, n: number): string {
+  return commands
+    .replace(/^name=n\d/m, `name=n${n}`)
+    .replace(/ address=[\d.]+/, ` address=10.0.0.${n}`)
+    .replace(' zone=a', ` zone=${'abc'[(n - 1) % 3]}`);
 }
