@@ -21,7 +21,7 @@ export function memberWord(words: readonly string[]): string {
 export async function memberIdOf(
   client: Client,
   word: string,
-  standbyAdvice = 'see "understudyctl standby list"',
+  standbyAdvice = 'see "ctl standby list"',
 ): Promise<number> {
   const id = parseHexId(word);
   // As this tool prints it: scripts need no further call.

@@ -41,7 +41,7 @@ export function addressProblems(members: readonly Pick<Member, 'id' | 'name' | '
   return members.flatMap(({ id, name, peerUrls, clientUrls }) => {
     const who = name === '' ? hexId(id) : name;
     const cannot = (urls: readonly string[]): string => `${urls.join(',')}, which no other machine can reach`;
-    const update = `"understudyctl member update ${memberArgument({ id, name }, members)} --peer-urls=http://HOST:PORT"`;
+    const update = `"ctl member update ${memberArgument({ id, name }, members)} --peer-urls=http://HOST:PORT"`;
     const peers = `${who} has the peer URL ${cannot(peerUrls)}; run ${update}, and start it with that as --listen-peer-urls`;
     const clients = `${who} has the client URL ${cannot(clientUrls)}; see its --listen-client-urls and --advertise-client-urls`;
     return [...(isUseless(peerUrls) ? [peers] : []), ...(isUseless(clientUrls) ? [clients] : [])];

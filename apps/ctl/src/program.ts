@@ -40,7 +40,7 @@ import type { RunContext } from './run-context.js';
 import { unknownCommand, unknownFlag } from './suggestions.js';
 import { versionText } from './version.js';
 
-const NAME = 'understudyctl';
+const NAME = 'ctl';
 
 export function buildProgram(context: RunContext): Command {
   const { io } = context;

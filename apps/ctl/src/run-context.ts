@@ -77,11 +77,10 @@ async function explained(error: unknown, client: Client, io: Io): Promise<unknow
     return told(`${message} (${endpoint} is a learner, and no voter was reached; name one in --endpoints)`);
   }
   // Scripts compare etcd's text.
-  if (etcdErrorName(message) === 'noLeader' && io.columns !== undefined)
-    return told(`${message} (see "understudyctl status")`);
+  if (etcdErrorName(message) === 'noLeader' && io.columns !== undefined) return told(`${message} (see "ctl status")`);
   if (waitedFor !== 'answer') return error;
   const status = await client.maintenance.status(endpoint, { timeoutMs: DIAGNOSIS_MS }).catch(() => undefined);
   if (status === undefined) return error;
   const state = status.leader === 0 ? 'has no leader' : 'did not finish the call in time';
-  return told(`context deadline exceeded (${endpoint} is up, but ${state}; see "understudyctl status")`);
+  return told(`context deadline exceeded (${endpoint} is up, but ${state}; see "ctl status")`);
 }

@@ -53,7 +53,7 @@ export function unknownCommand(parent: Command, word: string): CtlError {
   const meant = meantCommands(parent, word).map((words) => `"${words}"`);
   const help = path.length === 0 ? '; see --help' : '';
   const hint = meant.length > 0 ? `; did you mean ${meant.join(' or ')}?` : help;
-  const text = `unknown command ${JSON.stringify(word)} for "${['understudyctl', ...path].join(' ')}"${hint}`;
+  const text = `unknown command ${JSON.stringify(word)} for "${['ctl', ...path].join(' ')}"${hint}`;
   return new CtlError(ExitCode.error, text);
 }
 

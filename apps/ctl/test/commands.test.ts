@@ -94,8 +94,8 @@ describe('put, get and del', () => {
     [['del'], 128, 'del command needs one argument as key and an optional argument as range_end'],
     [['compaction'], 128, 'compaction command needs 1 argument'],
     [['compaction', 'x'], 1, 'bad revision ("x" is not a whole number)'],
-    [['bogus'], 1, 'unknown command "bogus" for "understudyctl"; see --help'],
-    [['lease', 'bogus'], 1, 'unknown command "bogus" for "understudyctl lease"'],
+    [['bogus'], 1, 'unknown command "bogus" for "ctl"; see --help'],
+    [['lease', 'bogus'], 1, 'unknown command "bogus" for "ctl lease"'],
   ])('%j ends with %i and one line', async (args, code, message) => {
     expect(await ctl(args)).toEqual({ code, stdout: '', stderr: `Error: ${message}\n` });
   });
@@ -590,7 +590,7 @@ describe('help', () => {
   });
 
   it('is what a group of commands prints alone', async () => {
-    expect((await capture(['member'])).stdout).toContain('Usage: understudyctl member <command>');
+    expect((await capture(['member'])).stdout).toContain('Usage: ctl member <command>');
   });
 });
 

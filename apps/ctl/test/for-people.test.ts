@@ -28,8 +28,8 @@ describe('a word that is unknown', () => {
 
 describe('help', () => {
   it('goes to any depth, and knows other names of commands', async () => {
-    expect((await capture(['help', 'member', 'add'])).stdout).toMatch(/^Usage: understudyctl member add /);
-    expect((await capture(['help', 'compact'])).stdout).toMatch(/^Usage: understudyctl compaction/);
+    expect((await capture(['help', 'member', 'add'])).stdout).toMatch(/^Usage: ctl member add /);
+    expect((await capture(['help', 'compact'])).stdout).toMatch(/^Usage: ctl compaction/);
   });
 
   it('lists each flag once on a terminal, and backups under maintenance', async () => {

@@ -59,7 +59,7 @@ describe('command line', () => {
 
   const refused: readonly [string, readonly string[], RegExp][] = [
     ['an unknown flag', ['--no-such-flag'], /unknown option '--no-such-flag'/],
-    ['a stray argument', ['stray'], /"stray" is neither a flag nor .*understudyctl/],
+    ['a stray argument', ['stray'], /"stray" is neither a flag nor .*ctl/],
     ['a count that is none', ['--snapshot-count=many'], /"many" is not a whole number/],
     ['a boolean that is none', ['--wal-paranoid=maybe'], /"maybe" is neither true nor false/],
     ['a URL without a scheme', ['--listen-client-urls=127.0.0.1:2379'], /--listen-client-urls: "127.0.0.1:2379"/],

@@ -46,7 +46,7 @@ it('an unfit standby holds a rollout and gets no vote, until it is restarted wit
   const { problems } = await client.call(LadderService.methods.clusterStatus, {});
   expect(problems?.items.map(({ code }) => code)).toEqual(['under-size', 'unfit']);
   expect(problems?.items[0]?.remedy).toContain('Fix what keeps s from voting');
-  await standby.logs(/this machine is unfit to vote: .*Restart it with/);
+  await standby.logs(/this machine is not eligible to vote: .*Restart it with/);
 
   await standby.stop();
   await standby.start(join);

@@ -48,7 +48,7 @@ it('the last voter reports that it could not leave, and data that was set aside 
   );
 }, 90_000);
 
-it('the only voter of two replicas delays its restart until the other one is fit to vote', async () => {
+it('the only voter of two replicas delays its restart until the other one is eligible to vote', async () => {
   const replicas = await Replicas.found(2, { policy: { stabilizationTimeMs: 500, standbySyncIntervalMs: 500 } });
   onTestFinished(() => replicas.end());
   await post({ clientUrl: replicas.clientUrls[0] ?? '' }, 'kv/put', {
@@ -59,7 +59,7 @@ it('the only voter of two replicas delays its restart until the other one is fit
   await (await replicas.start(1, { quotaBackendBytes: 1_000_000 })).joined;
   const ended = replicas.servers.get(0)?.ended;
   void replicas.stop(0);
-  await waitUntil('it finds no successor', () => replicas.log.some((line) => /only voter.*1 unfit/.test(line)));
+  await waitUntil('it finds no successor', () => replicas.log.some((line) => /only voter.*1 not eligible/.test(line)));
   await replicas.stop(1);
   await replicas.start(1);
   expect(await ended).toMatchObject({ hasLeft: true });
@@ -69,5 +69,5 @@ it('a voter among too many that lost entries exits with a remedy and no stack', 
   const logger = { info: vi.fn(), fatal: vi.fn() };
   const error = new RaftNodeError('failed', 'recovering', { cause: new RaftNodeError('majority-recovering', '') });
   expect(reportEnd({ kind: 'failed', error }, 'DIR', logger)).toBe(1);
-  expect(logger.fatal.mock.calls).toEqual([[expect.stringContaining('understudyctl recover')]]);
+  expect(logger.fatal.mock.calls).toEqual([[expect.stringContaining('ctl recover')]]);
 });

@@ -92,8 +92,8 @@ describe('compaction', () => {
 
 describe('the quota', () => {
   it.each([
-    [2_000, /^Run "understudyctl alarm disarm"/],
-    [36_000, /^Run "understudyctl compact 2"/],
+    [2_000, /^Run "ctl alarm disarm"/],
+    [36_000, /^Run "ctl compact 2"/],
   ])('has an alarm whose remedy fits a use of %i of 40000 bytes', async (bytes, remedy) => {
     await begin('--quota-backend-bytes=40000');
     await client.put('key', 'x'.repeat(bytes));

@@ -55,7 +55,7 @@ describe('while users are on', { timeout: 60_000 }, () => {
     await startLeader();
     await turnUsersOn();
     const stranger = await join('s');
-    const advice = `run "understudyctl standby approve ${stranger.registration}" as root`;
+    const advice = `run "ctl standby approve ${stranger.registration}" as root`;
     expect(await stranger.logs(/does not become a member/)).toContain(advice);
     expect(await leader.logs(/is not activated/)).toContain(advice);
     const { settings } = await root.call(policyGet, {});

@@ -119,7 +119,7 @@ describe('options', () => {
   });
 
   it('leave paths and commands in a message as they are', () => {
-    const rest = ': /a/--name is damaged; run "understudyctl recover --data-dir /a"';
+    const rest = ': /a/--name is damaged; run "ctl recover --data-dir /a"';
     expect(namingOptions(`--data-dir${rest}`)).toBe(`dataDir${rest}`);
   });
 

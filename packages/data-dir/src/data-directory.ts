@@ -30,7 +30,7 @@ export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk)
   const finding = `${path} is the data directory of an etcd, which has other files`;
   throw ConfigError.forFlag(
     'data-dir',
-    `${finding}: use another directory, and convert this one with "understudyctl snapshot restore"`,
+    `${finding}: use another directory, and convert this one with "ctl snapshot restore"`,
     { finding },
   );
 }

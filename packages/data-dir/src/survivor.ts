@@ -95,7 +95,7 @@ async function offerArchives(dataDir: string): Promise<void> {
   const archives = await Promise.all(paths.reverse().map(describeArchive));
   if (archives.length === 0) return;
   throw new ConfigError(
-    `${dataDir} has no log of a member, but has data that was set aside, the newest first: ${archives.join(', ')}. Run "understudyctl recover FOLDER --dry-run" on such a folder of each machine, and recover the one with the highest last term, then the highest last index, with --bump-revision 1000000000`,
+    `${dataDir} has no log of a member, but has data that was set aside, the newest first: ${archives.join(', ')}. Run "ctl recover FOLDER --dry-run" on such a folder of each machine, and recover the one with the highest last term, then the highest last index, with --bump-revision 1000000000`,
   );
 }
 

@@ -121,7 +121,7 @@ describe('the verdict on a standby', () => {
     expect(problems).toHaveLength(6);
     expect(problems[0]).toMatchObject({
       code: 'unfit',
-      text: 'standby s10 is unfit to vote: it has 8.0 MiB of heap for the state, and needs 12.5 MiB',
+      text: 'standby s10 is not eligible to vote: it has 8.0 MiB of heap for the state, and needs 12.5 MiB',
       remedy: 'Raise its --max-old-space-size.',
     });
   });

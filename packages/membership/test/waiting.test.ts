@@ -4,7 +4,7 @@ import { policy, voter } from './views.js';
 
 it.each([
   [{}, /^Wait/],
-  [{ paused: true }, /"understudyctl resume"/],
+  [{ paused: true }, /"ctl resume"/],
   [{ maxAutoRemovals: 0 }, /policy set maxAutoRemovals/],
 ])('under the policy %j, the advice for a wiped voter is %s', (settings, remedy) => {
   expect(lostProblem(policy(settings), voter(3)).remedy).toMatch(remedy);

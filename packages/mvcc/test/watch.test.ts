@@ -362,7 +362,7 @@ test('damaged history in the store is reported as an error, never skipped', asyn
   }
   expect(failures.map((error) => error.message)).toEqual([
     'history has a gap before version 4.0',
-    'a version in the store is not what was written',
+    'a version in the database is not what was written',
   ]);
 });
 

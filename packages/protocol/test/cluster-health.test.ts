@@ -44,7 +44,7 @@ it.each<[string, boolean, Partial<ClusterState>]>([
   ['Degraded. Redundancy is reduced', true, status({ failureTolerance: 0 })],
   ['Degraded. X; the cluster survives 1 failure.', false, problem('backup-late', 'warning')],
   ['Degraded. X; one more', true, { ...without({}), ...problem('of-a-later-release', 'critical') }],
-  ['Unavailable. The store is full', true, problem('NOSPACE', 'critical')],
+  ['Unavailable. The database is full', true, problem('NOSPACE', 'critical')],
   ['(CORRUPT): writes are refused', true, { alarms: [ClusterAlarm.create({ kind: 'CORRUPT' })] }],
   ['Unavailable. Clients are refused', true, { migration: MigrationStatus.create({ phase: 'following' }) }],
   ['until the migration', true, problem('migration-pending', 'warning')],

@@ -6,6 +6,8 @@
 /** By package: a released phrase, and today's. */
 const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, string])[]>> = {
   'apps/ctl': [
+    ['The store is full', 'The database is full'],
+    ['fit standbys wait', 'eligible standbys wait'],
     ['the mirror is true', 'the mirror is verified'],
     ['CLUSTER\\n {2}n\\d leads', 'CLUSTER\\n.* {2}n\\d leads'],
     ['GB +[\\d.]+ [MGT]B', 'GiB +[\\d.]+ [MGT]iB'],
@@ -37,17 +39,24 @@ const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, str
     ['the machine that is to come', 'the new machine'],
     ['an emptier zone or a lower ordinal', 'a lower ordinal'],
     [/in the place of another, since (\S+)/g, 'in place of $1, since $1'],
+    ['is unfit to vote', 'is not eligible to vote'],
     [' all the same', ' anyway'],
     ['but acknowledges no entries`', 'but acknowledges no entries in time`'],
     ['/"ctl recover DATA-DIR" on', '/"ctl recover DATA-DIR --bump-revision \\d+" on'],
   ],
-  'packages/mvcc': [['it goes on after its end', 'it has data after its end']],
-  'packages/protocol': [[/is no (\d+-bit integer|whole number)/g, 'is not a $1']],
+  'packages/mvcc': [
+    ['it goes on after its end', 'it has data after its end'],
+    ['in the store is not', 'in the database is not'],
+  ],
+  'packages/protocol': [
+    [/is no (\d+-bit integer|whole number)/g, 'is not a $1'],
+    ['The store is full', 'The database is full'],
+  ],
   'packages/state-machine': [['the move is proven', 'the migration is proven']],
 };
 
 /** In the messages of every package. */
-const COMMAND_NAME = ['"ctl ', '"understudyctl '] as const;
+const COMMAND_NAME = [/(?<![/_])understudyctl(?=[ "])(?! version:)/g, 'ctl'] as const;
 
 /** `path` is that of the released file, from the root of its repository. */
 export function withTodaysWording(path: string, source: string): string {

@@ -154,7 +154,7 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
   describe('without lookup', () => {
     it('refuses two aliases that would be one store', async () => {
       const chart = parentOf(CHART, ['locks', 'config']);
-      await expect(render('', { chart })).rejects.toThrow('two stores of this release are called understudy');
+      await expect(render('', { chart })).rejects.toThrow('two clusters of this release are called understudy');
       await render('locks.nameOverride=locks', { chart });
     });
 

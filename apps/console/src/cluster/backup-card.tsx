@@ -17,7 +17,7 @@ export function BackupCard({ state: { backup: status, confirmed } }: { readonly 
     return (
       <Card title="Backups">
         <Empty icon="archive" title="Unknown">
-          Only a leader knows how the backups are going. <code>understudyctl backup list</code> reads them without one.
+          Only a leader knows how the backups are going. <code>ctl backup list</code> reads them without one.
         </Empty>
       </Card>
     );

@@ -79,7 +79,7 @@ function Preview({ answer }: { readonly answer: WhatIfResponse }) {
         </Notice>
       </div>
       {!refusal && <Timeline label="Preview" steps={steps} />}
-      {!refusal && <Holds title="Still held back" holds={holds} />}
+      {!refusal && <Holds title="Still waiting" holds={holds} />}
     </>
   );
 }

@@ -113,7 +113,7 @@ function Outcome({ answer, player }: { readonly answer: WhatIfResponse; readonly
         <Prose text={answer.summary} />
       </p>
       <Timeline label="Steps of the what-if" steps={answer.steps} selected={player.at} onSelect={player.select} />
-      <Holds title="Still held back" holds={answer.holds} />
+      <Holds title="Still waiting" holds={answer.holds} />
       <Remarks title="The times assume" texts={answer.assumptions} />
     </>
   );
@@ -137,7 +137,7 @@ function Next({ state: { next, status, notes, problems, confirmed } }: { readonl
           The leader's next steps appear here, with their times and reasons.
         </Empty>
       )}
-      <Holds title="Held back" holds={status?.holds ?? []} />
+      <Holds title="Waiting" holds={status?.holds ?? []} />
       {problems === undefined && <Remarks title="Notes" texts={notes} />}
     </Card>
   );

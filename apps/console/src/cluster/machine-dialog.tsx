@@ -48,12 +48,12 @@ export function MachineDialog({ machine, state, onClose }: MachineDialogProps) {
       </div>
       <Facts items={factsOf(machine, state)} />
       <Remarks
-        title="Fitness to vote"
+        title="Eligibility to vote"
         texts={((member ?? standby)?.verdict?.reasons ?? [])
           .filter(({ code }) => code !== 'not-approved')
           .map(({ text, remedy }) => `${text}. ${remedy}`)}
       />
-      <Remarks title="Held back" texts={[member?.hold, standby?.untrusted].flatMap((text) => text || [])} />
+      <Remarks title="Waiting" texts={[member?.hold, standby?.untrusted].flatMap((text) => text || [])} />
       {commands.length > 0 && (
         <div class="machine-commands">
           {member && (

@@ -125,7 +125,7 @@ function standbyHealth(standby: StandbyEntry, confirmed: boolean): Health {
   if (standby.reserved) return { tone: 'accent', text: 'reserved' };
   if (standby.drained) return { tone: 'plain', text: 'drained' };
   if (standby.standbyOnly) return { tone: 'plain', text: 'standby only' };
-  if (standby.verdict?.state === 'unfit') return { tone: 'warn', text: 'unfit' };
+  if (standby.verdict?.state === 'unfit') return { tone: 'warn', text: 'not eligible' };
   return standby.verdict?.state === 'fit' ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'unverified' };
 }
 

@@ -54,7 +54,7 @@ export function LocksView() {
             {locks.length === 0 && !isPartial && (
               <Card>
                 <Empty icon="lock" title="No lock is held">
-                  Try one with <code>understudyctl lock my-job</code>.
+                  Try one with <code>ctl lock my-job</code>.
                 </Empty>
               </Card>
             )}

@@ -73,7 +73,7 @@ describe.skipIf(lacks('chromium'))('the health of 3 voters and 30 standbys', { t
     await expect(fill(0.3)).rejects.toThrow('space exceeded');
     await condition(page, 'Unavailable').waitFor();
     await inspect(page, 'large-nospace');
-    const command = await problem(/^understudyctl compact \d+$/).textContent();
+    const command = await problem(/^ctl compact \d+$/).textContent();
     await visit('Keys');
     await page.getByText('(NOSPACE): writes are refused').waitFor();
     await waitUntil('the title', async () => (await page.title()).startsWith('Unavailable · Keys'));

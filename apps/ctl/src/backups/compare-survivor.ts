@@ -57,7 +57,7 @@ export function comparisonLines(survivor: Position, chains: readonly Chain[]): s
         ? leadOf(head, survivor)
         : `may be newer, from the later cluster ${timeline.clusterId}`;
     if (lead === null) return `backups: not newer than this member; ${end}`;
-    return `backups: ${lead}; ${end}. To keep that state, run "understudyctl backup restore --timeline ${timeline.number}" instead`;
+    return `backups: ${lead}; ${end}. To keep that state, run "ctl backup restore --timeline ${timeline.number}" instead`;
   });
 }
 

@@ -6,7 +6,7 @@ import { type RunContext, withClient } from '../run-context.js';
 import { commandGroup } from './command-group.js';
 
 export function addAlarmCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'alarm', 'list and disarm alarms: a full store, or members that differ');
+  const group = commandGroup(program, 'alarm', 'list and disarm alarms: a full database, or members that differ');
   for (const name of ['list', 'disarm'] as const) {
     const command = group.command(name);
     command.description(name === 'list' ? 'list all alarms' : 'disarm all alarms');

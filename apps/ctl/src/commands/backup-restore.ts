@@ -44,7 +44,7 @@ export function addBackupRestore(group: Command, { io }: RunContext): void {
     );
   addMemberFlags(command).addHelpText(
     'after',
-    '\nWithout --to-revision or --to-time, it restores the newest state: keys, leases, users, roles and the policy.\nRun it for every voter with the same flags, or for one, and let the others --join. It only reads from the store.',
+    '\nWithout --to-revision or --to-time, it restores the newest state: keys, leases, users, roles and the policy.\nRun it for every voter with the same flags, or for one, and let the others --join. It does not change the backups.',
   );
   command.action(async (words: string[], flags: RestoreFlags) => {
     if (words.length > 0) throw badArgs('backup restore accepts no arguments; the backups are named by --backup-url');

@@ -17,7 +17,7 @@ import { commandGroup } from './command-group.js';
 const NAMES = ['understudyctl', 'ctl'] as const;
 
 const SCRIPTS = {
-  bash: `# bash completion of understudyctl: source <(understudyctl completion bash)
+  bash: `# bash completion of ctl: source <(ctl completion bash)
 _understudyctl() {
   local IFS=$'\\n'
   COMPREPLY=($("\${COMP_WORDS[0]}" __complete -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null))
@@ -25,7 +25,7 @@ _understudyctl() {
 complete -o default -F _understudyctl ${NAMES.join(' ')}
 `,
   zsh: `#compdef ${NAMES.join(' ')}
-# zsh completion of understudyctl: source <(understudyctl completion zsh)
+# zsh completion of ctl: source <(ctl completion zsh)
 _understudyctl() {
   local -a found
   found=("\${(@f)$("\${words[1]}" __complete -- "\${(@)words[2,CURRENT]}" 2>/dev/null)}")
@@ -33,14 +33,14 @@ _understudyctl() {
 }
 compdef _understudyctl ${NAMES.join(' ')}
 `,
-  fish: `# fish completion of understudyctl: understudyctl completion fish | source
+  fish: `# fish completion of ctl: ctl completion fish | source
 function __understudyctl_complete
   set -l words (commandline -opc) (commandline -ct)
   $words[1] __complete -- $words[2..-1] 2>/dev/null
 end
 ${NAMES.map((name) => `complete -c ${name} -a '(__understudyctl_complete)'`).join('\n')}
 `,
-  powershell: `# PowerShell completion of understudyctl: understudyctl completion powershell | Out-String | Invoke-Expression
+  powershell: `# PowerShell completion of ctl: ctl completion powershell | Out-String | Invoke-Expression
 Register-ArgumentCompleter -Native -CommandName ${NAMES.join(',')} -ScriptBlock {
   param($word, $ast, $cursor)
   $words = @($ast.CommandElements | Select-Object -Skip 1 | ForEach-Object { $_.ToString() })

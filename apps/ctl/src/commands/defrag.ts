@@ -16,7 +16,9 @@ export function addDefragCommand(program: Command, context: RunContext): void {
   command.action(async (words: string[], flags: { cluster?: boolean; dataDir?: string }) => {
     if (words.length > 0) throw badArgs('defrag command accepts no arguments');
     if (flags.dataDir !== undefined) {
-      throw badArgs('--data-dir: a directory needs no defragmentation; its store reclaims space by itself as it runs');
+      throw badArgs(
+        '--data-dir: a directory needs no defragmentation; its database reclaims space by itself as it runs',
+      );
     }
     await withClient(context, command, async (scope) => {
       const endpoints = flags.cluster === true ? await clusterEndpoints(scope.client) : scope.flags.endpoints;

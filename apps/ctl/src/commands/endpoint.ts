@@ -64,7 +64,7 @@ function addHash(group: Command, context: RunContext): void {
   const command = endpointCommand(group, 'hashkv', 'print a hash of the keys of each endpoint');
   command.option(
     '--rev <revision>',
-    'hash the store as it was at this revision; 0 is the newest',
+    'hash the data as it was at this revision; 0 is the newest',
     integerFlag('rev'),
     0,
   );

@@ -80,8 +80,7 @@ function warner({ io }: RunContext): (picture: ClusterPicture) => void {
 
 function warningOf({ state, endpoint, lost }: ClusterPicture): string {
   if (lost !== undefined) return `lost ${endpoint}; looking for another member`;
-  if (!state.confirmed)
-    return `no leader answers; these are the events that ${endpoint} knows (see "understudyctl status")`;
+  if (!state.confirmed) return `no leader answers; these are the events that ${endpoint} knows (see "ctl status")`;
   if (state.clusterVersion >= EVENTS_SINCE) return '';
-  return `events need cluster version ${EVENTS_SINCE}, and the cluster has ${state.clusterVersion}; "understudyctl status" says when it is raised`;
+  return `events need cluster version ${EVENTS_SINCE}, and the cluster has ${state.clusterVersion}; "ctl status" says when it is raised`;
 }

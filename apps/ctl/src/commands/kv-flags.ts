@@ -36,7 +36,7 @@ export function addGetFlags(command: Command): Command {
     .option('--limit <count>', 'maximum number of results; 0 is all', integerFlag('limit'), 0)
     .option('--prefix', 'all keys with the prefix <key>')
     .option('--from-key', 'all keys from <key> on, in byte order')
-    .option('--rev <revision>', 'the store as it was at this revision; 0 is the newest', integerFlag('rev'), 0)
+    .option('--rev <revision>', 'the data as it was at this revision; 0 is the newest', integerFlag('rev'), 0)
     .option('--min-mod-rev <revision>', 'only keys changed at this revision or later', integerFlag('min-mod-rev'), 0)
     .option('--max-mod-rev <revision>', 'only keys changed at this revision or earlier', integerFlag('max-mod-rev'), 0)
     .option('--min-create-rev <revision>', 'only keys created then or later', integerFlag('min-create-rev'), 0)

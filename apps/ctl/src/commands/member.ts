@@ -77,9 +77,9 @@ const CLIENT_URLS = [
 
 const ADD_HELP = `
 Example:
-  understudyctl member add n4 --learner --peer-urls=http://10.0.0.4:2380 | grep ^UNDERSTUDY_ >n4.env
+  ctl member add n4 --learner --peer-urls=http://10.0.0.4:2380 | grep ^UNDERSTUDY_ >n4.env
   set -a; . ./n4.env; understudy                # on the new machine
-  understudyctl member promote n4               # when "understudyctl status" shows it in sync
+  ctl member promote n4                         # when "ctl status" shows it in sync
 `;
 
 function addAdd(group: Command, context: RunContext): void {
@@ -170,7 +170,7 @@ function addPromote(group: Command, context: RunContext): void {
   command.action(async (words: string[]) => {
     const word = memberWord(words);
     await withClient(context, command, async (scope) => {
-      const advice = `to give it a vote, run "understudyctl member replace VOTER ${word}", or raise activeSize`;
+      const advice = `to give it a vote, run "ctl member replace VOTER ${word}", or raise activeSize`;
       const id = await memberIdOf(scope.client, word, advice);
       scope.printer.memberPromote(id, await promote(scope, id));
     });

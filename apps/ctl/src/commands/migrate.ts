@@ -180,9 +180,7 @@ function statusReport(answer: MigrationStatusResponse): Report<MigrationStatusRe
   const report = { type: MigrationStatusResponse, answer };
   const { status } = answer;
   if (status === undefined) {
-    const state = answer.closed
-      ? 'refuses clients, and awaits "understudyctl migrate --from=URL"'
-      : 'is not migrating from etcd';
+    const state = answer.closed ? 'refuses clients, and awaits "ctl migrate --from=URL"' : 'is not migrating from etcd';
     return { ...report, lines: [`this cluster ${state}`], tables: [] };
   }
   const { phase, revision, sourceRevision, driver, summary } = status;

@@ -20,9 +20,9 @@ const HELP = `
 With settings (failoverAfter=2s), as if the policy said so; see policy get for their names.
 
 Examples:
-  understudyctl plan --fail n2        # what would happen, when, and the failure tolerance
-  understudyctl plan --fail-zone west activeSize=5
-  understudyctl drain n2 --dry-run    # the same for each command that changes members
+  ctl plan --fail n2        # what would happen, when, and the failure tolerance
+  ctl plan --fail-zone west activeSize=5
+  ctl drain n2 --dry-run    # the same for each command that changes members
 `;
 
 export function addPlanCommand(program: Command, context: RunContext): void {
@@ -34,7 +34,7 @@ export function addPlanCommand(program: Command, context: RunContext): void {
     .option('--explain', 'also say what it would not do, and why')
     .option('--ignore-paused', 'as if the automation were not paused')
     .option('--timeline', 'all steps to come, not only the next')
-    .option('--fail <machines>', 'the timeline if these fail now: names or ids, comma separated', listFlag('fail'))
+    .option('--fail <machines>', 'the forecast if these fail now: names or ids, comma separated', listFlag('fail'))
     .option('--fail-zone <zones>', 'the same for all machines of these zones', listFlag('fail-zone'))
     .addHelpText('after', HELP);
   completeWith(command, 'assignment');

@@ -62,5 +62,5 @@ function describeResult({ verifiedBytes, failedChecks, repairedRecords, corrupti
   const counts = `verified ${humanBytes(verifiedBytes)}; failed checks: ${failedChecks}; repaired records: ${repairedRecords}`;
   return corruption === ''
     ? `healthy; ${counts}`
-    : `CORRUPT; ${counts}; not repaired yet: ${corruption}; see "understudyctl status"`;
+    : `CORRUPT; ${counts}; not repaired yet: ${corruption}; see "ctl status"`;
 }

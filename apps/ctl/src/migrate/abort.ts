@@ -17,8 +17,7 @@ export async function abort(move: Move, { patienceMs = PATIENCE_MS } = {}): Prom
   const { status } = target;
   if (status === undefined) return liftOrphanedFence(move);
   if (status.phase === 'open') {
-    const text =
-      'this cluster is open, and may have writes that etcd lacks; to roll back, use "understudyctl snapshot export"';
+    const text = 'this cluster is open, and may have writes that etcd lacks; to roll back, use "ctl snapshot export"';
     throw new CtlError(ExitCode.error, text);
   }
   const origin = { clusterId: status.sourceClusterId, revision: 0, urls: status.sourceEndpoints };
@@ -49,7 +48,7 @@ export async function abort(move: Move, { patienceMs = PATIENCE_MS } = {}): Prom
     await giveBack(move, target.pinnedUsers ? new PinnedUsers(target.pinnedUsers, 'target', reporter) : null);
   }
   reporter.say(
-    `This cluster keeps its copy of revision ${target.position.revision}, and refuses clients; "understudyctl migrate" resumes from there`,
+    `This cluster keeps its copy of revision ${target.position.revision}, and refuses clients; "ctl migrate" resumes from there`,
   );
 }
 
@@ -62,7 +61,7 @@ export function explainAbortFailure(error: unknown): unknown {
 
 /** The fence stays: a cluster that cannot be asked may be open. */
 function unrecorded(why: string): CtlError {
-  const text = `this cluster has not recorded the abort: ${why}. Run this command again when it works. If it is lost and was never opened, end any "understudyctl migrate cutover", keep its members stopped, and ${MANUAL_LIFT}`;
+  const text = `this cluster has not recorded the abort: ${why}. Run this command again when it works. If it is lost and was never opened, end any "ctl migrate cutover", keep its members stopped, and ${MANUAL_LIFT}`;
   return new CtlError(ExitCode.error, text);
 }
 

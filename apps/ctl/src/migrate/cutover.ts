@@ -57,7 +57,7 @@ export class Cutover {
     if (status === undefined) throw noMove();
     if (status.phase === 'open') return reporter.say(`This cluster is open: it has ${status.summary}`);
     if (status.phase === 'copying' || status.phase === 'aborted') {
-      throw new CtlError(ExitCode.error, `"understudyctl migrate" must be in sync first; ${status.summary}`);
+      throw new CtlError(ExitCode.error, `"ctl migrate" must be in sync first; ${status.summary}`);
     }
     await (status.proof === undefined ? this.#checkBeforeProof() : this.#checkAfterProof(status.proof));
     if (dryRun) return reporter.say('The cutover can proceed; nothing was changed');
@@ -77,7 +77,7 @@ export class Cutover {
     const { assumedStopped, stopCommand, etcdStopped } = this.#options;
     if (etcdStopped === true) {
       throw badArgs(
-        '--etcd-stopped finishes a cutover that has verified both sides; run "understudyctl migrate cutover" first, with etcd running',
+        '--etcd-stopped finishes a cutover that has verified both sides; run "ctl migrate cutover" first, with etcd running',
       );
     }
     await source.check(
@@ -105,7 +105,7 @@ export class Cutover {
     if (answering === undefined) return reporter.warn(targetAlarmText(alarm));
     throw new CtlError(
       ExitCode.error,
-      `${targetAlarmText(alarm)}. etcd is still fenced; "understudyctl migrate abort" lifts the fence`,
+      `${targetAlarmText(alarm)}. etcd is still fenced; "ctl migrate abort" lifts the fence`,
     );
   }
 
@@ -233,8 +233,7 @@ export class Cutover {
     if (isFenced(target.status?.phase) || target.status?.phase === 'open') return cause;
     const failure = await source.tryOnce((member) => liftFence(member, target));
     await this.#pinned?.areUnchangedIn(source);
-    const state =
-      failure === null ? 'etcd takes writes again' : 'etcd may still be fenced: run "understudyctl migrate abort"';
+    const state = failure === null ? 'etcd takes writes again' : 'etcd may still be fenced: run "ctl migrate abort"';
     return new CtlError(ExitCode.error, `${describeError(cause)}. ${state}`, { cause });
   }
 

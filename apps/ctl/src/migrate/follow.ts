@@ -19,7 +19,7 @@ export async function follow(move: Move, { dryRun = false } = {}): Promise<void>
   if (await source.use((member) => hasFence(member, target))) {
     throw new CtlError(
       ExitCode.error,
-      `etcd is still fenced; run "understudyctl migrate abort" with the same flags, or ${MANUAL_LIFT}`,
+      `etcd is still fenced; run "ctl migrate abort" with the same flags, or ${MANUAL_LIFT}`,
     );
   }
   await preflight(move, new OldMembers(move), { stage: 'copy', assumedStopped: [], hasStopCommand: false });
@@ -48,7 +48,7 @@ async function stayInStep(move: Move): Promise<void> {
   await target.step({ phase: 'following' });
   await follower.catchUp();
   const position = `revision ${target.position.revision}, after ${secondsSince(beganMs)}`;
-  reporter.say(`In step at ${position}. Leave this running, and finish with "understudyctl migrate cutover"`);
+  reporter.say(`In step at ${position}. Leave this running, and finish with "ctl migrate cutover"`);
   await follower.reach(Number.POSITIVE_INFINITY);
 }
 

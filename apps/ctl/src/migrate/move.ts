@@ -38,7 +38,7 @@ export async function withMove(request: MoveRequest, run: (move: Move) => Promis
     if (!io.interrupted.aborted)
       throw target.signal.aborted && !(error instanceof ClientError) ? target.signal.reason : error;
     const next = isFenced(target.status?.phase)
-      ? 'etcd takes no writes until you run "understudyctl migrate cutover" again, or "understudyctl migrate abort"'
+      ? 'etcd takes no writes until you run "ctl migrate cutover" again, or "ctl migrate abort"'
       : 'the same command resumes';
     throw new CtlError(ExitCode.interrupted, `interrupted at revision ${target.position.revision}; ${next}`);
   } finally {
@@ -50,6 +50,6 @@ export function isFenced(phase: string | undefined): boolean {
   return phase === 'fenced' || phase === 'proven';
 }
 
-export function noMove(next = 'begin with "understudyctl migrate --from=URL"'): CtlError {
+export function noMove(next = 'begin with "ctl migrate --from=URL"'): CtlError {
   return badArgs(`this cluster is not migrating from etcd; ${next}`);
 }

@@ -62,7 +62,7 @@ export function findings(facts: Facts, plan: Plan): Finding[] {
 
 export function targetAlarmText(alarm: AlarmType): string {
   const name = alarm === AlarmType.NOSPACE ? 'NOSPACE' : 'CORRUPT';
-  return `this cluster has the alarm ${name}, and would refuse writes; "understudyctl status" says what to do`;
+  return `this cluster has the alarm ${name}, and would refuse writes; "ctl status" says what to do`;
 }
 
 function* targetState({ target }: Facts): Generator<Finding> {
@@ -78,7 +78,7 @@ function* targetState({ target }: Facts): Generator<Finding> {
   }
   if (clusterVersion < 4)
     yield error(
-      `this needs cluster version 4, and the cluster has ${clusterVersion}; "understudyctl status" says when it is raised`,
+      `this needs cluster version 4, and the cluster has ${clusterVersion}; "ctl status" says when it is raised`,
     );
   for (const { name, answers, space } of members) {
     if (!answers) yield warning(`member ${name} of this cluster is unreachable`);

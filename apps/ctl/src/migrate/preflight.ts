@@ -28,7 +28,7 @@ export async function preflight(move: Move, members: OldMembers, plan: Plan): Pr
   }
   if (errors.length === 0) return;
   const state = isFenced(move.target.status?.phase)
-    ? 'etcd is still fenced; "understudyctl migrate abort" lifts the fence'
+    ? 'etcd is still fenced; "ctl migrate abort" lifts the fence'
     : 'Nothing was changed';
   throw new CtlError(ExitCode.error, `${errors.join('. Also, ')}. ${state}`);
 }

@@ -31,7 +31,7 @@ export async function runStopCommand(
   signal.removeEventListener('abort', cancel);
   if (failure === null) return null;
   const next =
-    'run "understudyctl migrate cutover" again, with --etcd-stopped if every member has stopped; or start etcd and run "understudyctl migrate abort"';
+    'run "ctl migrate cutover" again, with --etcd-stopped if every member has stopped; or start etcd and run "ctl migrate abort"';
   return new CtlError(
     ExitCode.error,
     `--stop-command failed (${failure}). etcd stays fenced, and this cluster closed: ${next}`,

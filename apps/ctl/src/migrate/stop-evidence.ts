@@ -31,7 +31,7 @@ const SHUTDOWN_MS = 2000;
 /** After a longer gap between two rounds, nothing is known about the time between them. */
 const MAX_GAP_MS = 5000;
 
-export const CONFIRM = 'once every member is stopped, run "understudyctl migrate cutover --etcd-stopped"';
+export const CONFIRM = 'once every member is stopped, run "ctl migrate cutover --etcd-stopped"';
 
 export class StopEvidence {
   readonly #members: readonly SeenMember[];

@@ -214,10 +214,7 @@ export class Target {
       const { driver = '', session, sequence } = this.status ?? {};
       if (driver === '') return;
       if (session !== rival.session || sequence !== rival.sequence) {
-        throw new CtlError(
-          ExitCode.error,
-          `another ctl runs this migration, on ${driver}; see "understudyctl migrate status"`,
-        );
+        throw new CtlError(ExitCode.error, `another ctl runs this migration, on ${driver}; see "ctl migrate status"`);
       }
     }
   }

@@ -6,8 +6,8 @@ import { formatDuration } from '../go-duration.js';
 const LATE_INTERVALS = 6;
 
 const ADVICE: Readonly<Record<string, readonly string[]>> = {
-  'backup-missing': ['If they are gone for good, run "understudyctl backup reset" to start new ones.'],
-  'backup-unconfigured': ['If backups were turned off on purpose, run "understudyctl backup reset".'],
+  'backup-missing': ['If they are gone for good, run "ctl backup reset" to start new ones.'],
+  'backup-unconfigured': ['If backups were turned off on purpose, run "ctl backup reset".'],
 };
 
 /** Empty if the cluster makes none. */

@@ -10,8 +10,8 @@ export function timelineReport(answer: WhatIfResponse, columns = PAGE_COLUMNS): 
   const lines = screen(
     [
       ['EFFECT', [answer.summary]],
-      ['TIMELINE', timeline],
-      ['THEN HELD BACK', answer.holds.map(({ text }) => text)],
+      ['FORECAST', timeline],
+      ['STILL WAITING', answer.holds.map(({ text }) => text)],
       ['ASSUMED', answer.assumptions],
     ],
     Math.min(columns, PAGE_COLUMNS),

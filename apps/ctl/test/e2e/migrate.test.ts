@@ -149,7 +149,7 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
     const cutover = migrate('cutover');
     await cutover.says(/Waiting for etcd to stop: .* answers/);
     expect((await cutover.interrupt()).stderr).toMatch(
-      /etcd takes no writes until you run "understudyctl migrate cutover" again/,
+      /etcd takes no writes until you run "ctl migrate cutover" again/,
     );
     const [fence] = await (await etcd.at()).corruptAlarms();
     await etcd.call(MaintenanceService.methods.alarm, {

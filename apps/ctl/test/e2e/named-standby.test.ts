@@ -32,7 +32,7 @@ it.each([
 it('the status says how to use the standbys', async () => {
   await expect
     .poll(async () => (await run('status')).stdout, { timeout: 60_000 })
-    .toMatch(/fit standbys wait.*"understudyctl policy set activeSize=3"/s);
+    .toMatch(/eligible standbys wait.*"ctl policy set activeSize=3"/s);
 });
 
 it('the policy tells a size that the leader recorded', async () => {

@@ -28,11 +28,11 @@ it('the status says how to start a learner, and is degraded only after learnerSt
     (await ctl('cluster status -w json')).stdout.includes('ECONNREFUSED'),
   );
   const screen = await status();
-  expect(screen).toMatch(/Healthy.*n2 was added.*environment.*"understudyctl member promote n2"/);
+  expect(screen).toMatch(/Healthy.*n2 was added.*environment.*"ctl member promote n2"/);
   expect(screen).not.toMatch(/network|reached/);
   await ctl('policy set paused=true learnerStall=1s');
   onTestFinished(async () => void (await ctl('policy set paused=default learnerStall=default')));
-  await expect.poll(status, { timeout: 30_000 }).toMatch(/Degraded.*ECONNREFUSED.*"understudyctl member remove n2"/);
+  await expect.poll(status, { timeout: 30_000 }).toMatch(/Degraded.*ECONNREFUSED.*"ctl member remove n2"/);
 });
 
 it('a taken name gets a warning, and commands then need an id', async () => {
@@ -52,7 +52,7 @@ it('a member that has not started takes its name too', async () => {
 it('member add and the status name the command that raises a size, only if that was set', async () => {
   expect((await add('n2')).warnings).toBe('');
   await ctl('policy set activeSize=1');
-  const advice = /n3 will wait as a learner.*"understudyctl policy set activeSize=3"\./;
+  const advice = /n3 will wait as a learner.*"ctl policy set activeSize=3"\./;
   expect((await add('n3', 2)).warnings).toMatch(advice);
   expect(await status()).toMatch(advice);
 });

@@ -10,7 +10,7 @@ it('the lines of the README print what it says', { timeout: 180_000 }, async () 
   onTestFinished(() => cluster.stop());
   const env = { UNDERSTUDYCTL_ENDPOINTS: cluster.endpoints.join(',') };
   let actual = '';
-  for (const [line, words] of session.matchAll(/^\$ understudyctl (.*)\n/gm)) {
+  for (const [line, words] of session.matchAll(/^\$ ctl (.*)\n/gm)) {
     const { stdout, stderr } = await capture((words as string).split(' '), { env });
     actual += `${line}${stdout}${stderr}`;
   }

@@ -47,7 +47,7 @@ it('a cluster that does not descend from its backups continues them by the comma
   await replace(own);
   await backUp('before');
   await replace(own);
-  await expect.poll(() => ctl('backup', 'status')).toContain('run "understudyctl backup reset"');
+  await expect.poll(() => ctl('backup', 'status')).toContain('run "ctl backup reset"');
   await ctl('backup', 'reset');
   await backUp('after');
   await replace(own, '--backup-restore=always');
@@ -70,7 +70,7 @@ it('backups that wait for an initial member begin after the command in the statu
   const ctl = async (...words: string[]) =>
     (await capture([`--endpoints=${cluster.member('n1').clientUrl}`, ...words])).stdout;
   await expect.poll(() => ctl('backup', 'status')).toContain(`${cluster.member('n3').peerUrl} has started`);
-  const [, id = ''] = /"understudyctl member remove (\w+)"/.exec(await ctl('backup', 'status')) ?? [];
+  const [, id = ''] = /"ctl member remove (\w+)"/.exec(await ctl('backup', 'status')) ?? [];
   await expect.poll(() => ctl('member', 'remove', id)).toContain('removed');
   await expect.poll(() => ctl('backup', 'status')).toContain('The last good backup');
 });

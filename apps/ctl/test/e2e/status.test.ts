@@ -37,9 +37,7 @@ describe('a learner as the only endpoint', { timeout: 180_000 }, () => {
       const text = await must(learner, 'status');
       return text.includes('Healthy. The cluster survives 1 failure.') && text;
     });
-    expect(screen).toMatch(
-      /^CLUSTER\n {2}Healthy.*\n {2}n\d leads .*\nMACHINES\n.*\nNEXT\n.*"understudyctl member promote n4"/s,
-    );
+    expect(screen).toMatch(/^CLUSTER\n {2}Healthy.*\n {2}n\d leads .*\nMACHINES\n.*\nNEXT\n.*"ctl member promote n4"/s);
     const follower = /(n\d) +voter/.exec(screen)?.[1] as string;
     expect(await must(learner, 'move-leader', follower)).toMatch(/^Leadership transferred/);
     expect((await cluster.leader()).name).toBe(follower);

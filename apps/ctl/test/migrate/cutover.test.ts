@@ -120,7 +120,7 @@ describe('a cutover', () => {
   });
 
   test('on another machine needs a confirmation, which is refused while etcd answers', async () => {
-    await expect(cutOver({ etcdStopped: true })).rejects.toThrow('run "understudyctl migrate cutover" first');
+    await expect(cutOver({ etcdStopped: true })).rejects.toThrow('run "ctl migrate cutover" first');
     await interruptAfterProof();
     await expect(cutOver({ etcdStopped: true })).rejects.toThrow('etcd has not stopped');
     etcd.stop();

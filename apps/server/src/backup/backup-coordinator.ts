@@ -134,7 +134,7 @@ export class BackupCoordinator {
     const need = `backups need cluster version ${commands.nameBackupOwner.since}, and the cluster has ${version}`;
     const absent = members.list().find((record) => versionsOf(record) === null);
     if (absent === undefined) return need;
-    return `${need} until the member at ${absent.peerUrls.join(', ')} has started; start it, or run "understudyctl member remove ${formatId(absent.id)}"`;
+    return `${need} until the member at ${absent.peerUrls.join(', ')} has started; start it, or run "ctl member remove ${formatId(absent.id)}"`;
   }
 
   /** Backups would otherwise move between two places whenever another member takes over. */

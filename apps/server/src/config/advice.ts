@@ -4,31 +4,30 @@ import type { Advice } from '@understudy/cluster/internal/machine';
 export const ADVICE: Advice = {
   join: 'to let this machine join them, stop it and start it with an empty data directory and --join',
   chooseCluster:
-    'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover --bump-revision 1000000000" on its member first',
+    'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "ctl recover --bump-revision 1000000000" on its member first',
   twoClusters:
     'the machines of --join are two clusters, which share no data; keep one, and start the machines of the other with empty data directories',
   unite:
-    'To make them one, choose the cluster to keep, and stop all machines of the others. Move their data directories away, and start them with --join=URL of a kept member, in place of --initial-cluster or --bootstrap-expect. Then set the number of voters with "understudyctl policy set activeSize=NUMBER". If the clusters should stay separate, remove that address from the flags.',
+    'To make them one, choose the cluster to keep, and stop all machines of the others. Move their data directories away, and start them with --join=URL of a kept member, in place of --initial-cluster or --bootstrap-expect. Then set the number of voters with "ctl policy set activeSize=NUMBER". If the clusters should stay separate, remove that address from the flags.',
   copy: (url, wasRecovered) => {
     // The flag works only once for a directory.
-    const force = wasRecovered ? 'run "understudyctl recover" on the directory' : 'start once with --force-new-cluster';
+    const force = wasRecovered ? 'run "ctl recover" on the directory' : 'start once with --force-new-cluster';
     return `For an independent copy, ${force}. For a new member, start with an empty data directory and --join=${url}`;
   },
   movedMember: (url, memberId, newUrls) =>
-    `If the member has moved, start it with --join=${url}, or run "understudyctl member update ${memberId} --peer-urls=${newUrls.join()}"`,
+    `If the member has moved, start it with --join=${url}, or run "ctl member update ${memberId} --peer-urls=${newUrls.join()}"`,
   movedStandby:
-    'To stand by at this address, add --join=URL of a member. For an independent store, use an empty data directory: a standby has no keys',
+    'To stand by at this address, add --join=URL of a member. For an independent cluster, use an empty data directory: a standby has no keys',
   notAdmitted:
-    'it connects only to machines that its flags name, and has no leader. If the member has moved, give --join the present addresses of the others. For an independent copy, run "understudyctl recover" on the directory',
+    'it connects only to machines that its flags name, and has no leader. If the member has moved, give --join the present addresses of the others. For an independent copy, run "ctl recover" on the directory',
   noLeader: (hasDynamicAddresses) =>
     hasDynamicAddresses
-      ? 'More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "understudyctl recover --bump-revision 1000000000" on a member that has its own'
-      : 'If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "understudyctl status" says how to recover',
-  recovery: '"understudyctl recover DATA-DIR --dry-run --bump-revision 1000000000"',
+      ? 'More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "ctl recover --bump-revision 1000000000" on a member that has its own'
+      : 'If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "ctl status" says how to recover',
+  recovery: '"ctl recover DATA-DIR --dry-run --bump-revision 1000000000"',
   secret: '--cluster-secret-file',
   list: '--join and --bootstrap-expect',
-  untrusted: (registration) =>
-    `give all machines one secret, or run "understudyctl standby approve ${registration}" as root`,
-  resume: '"understudyctl resume"',
-  setSize: '"understudyctl policy set activeSize=NUMBER"',
+  untrusted: (registration) => `give all machines one secret, or run "ctl standby approve ${registration}" as root`,
+  resume: '"ctl resume"',
+  setSize: '"ctl policy set activeSize=NUMBER"',
 };

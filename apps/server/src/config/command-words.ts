@@ -37,7 +37,7 @@ export function asFlags(argv: readonly string[]): readonly string[] {
 /** Returns a one-line message. `words` are the arguments that belong to no flag. */
 export function usageMessage({ code, message }: CommanderError, [word = '']: readonly string[]): string {
   if (code === 'commander.excessArguments') {
-    const others = 'to manage a running cluster, use understudyctl';
+    const others = 'to manage a running cluster, use ctl';
     return `${JSON.stringify(word)} is neither a flag nor one of start, help, version; ${others}`;
   }
   const [line = '', suggestion] = message.replace(/^error: /, '').split('\n');

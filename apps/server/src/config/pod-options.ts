@@ -27,7 +27,7 @@ export interface StatefulSetConfig {
   readonly apiUrl: string;
   /** The folder with `token`, `ca.crt` and `namespace`. */
   readonly accountDir: string;
-  /** Settings for a store that began with them. Those that another option overrides are left out. */
+  /** Settings for a cluster that began with them. Those that another option overrides are left out. */
   readonly storageDefaults?: { readonly autoCompaction?: AutoCompaction; readonly quotaBackendBytes?: number };
 }
 

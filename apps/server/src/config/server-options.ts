@@ -49,8 +49,8 @@ export interface ServerOptions {
   /** Distinguishes clusters that are bootstrapped with the same URLs. Default: "understudy-cluster". */
   readonly initialClusterToken?: string;
   /**
-   * In a cluster that was never written to, refuse clients until "understudyctl migrate cutover" opens it; no
-   * effect on a cluster with data. Default: false.
+   * In a cluster that was never written to, refuse clients until "ctl migrate cutover" opens it; no effect on a
+   * cluster with data. Default: false.
    */
   readonly awaitMigration?: boolean;
   /**
@@ -86,11 +86,11 @@ export interface ServerOptions {
    */
   readonly statefulsetAccountDir?: string;
   /**
-   * Default of autoCompactionRetention for a store that began with a StatefulSet default; older data keeps its
+   * Default of autoCompactionRetention for a cluster that began with a StatefulSet default; older data keeps its
    * history.
    */
   readonly statefulsetAutoCompactionRetentionMs?: number;
-  /** Default of quotaBackendBytes for a store that began with a StatefulSet default; older data keeps its quota. */
+  /** Default of quotaBackendBytes for a cluster that began with a StatefulSet default; older data keeps its quota. */
   readonly statefulsetQuotaBackendBytes?: number;
   /**
    * At the first start, find the peers by DNS, in place of join: the SRV records _etcd-server._tcp and
@@ -136,7 +136,7 @@ export interface ServerOptions {
   readonly zone?: string;
   /**
    * Shared secret of at least 16 bytes, or a list of them during a rotation; a standby needs one of the leader's, a
-   * verified peer certificate or "understudyctl standby approve" to become a member.
+   * verified peer certificate or "ctl standby approve" to become a member.
    */
   readonly clusterSecretFile?: string;
   /**
@@ -160,7 +160,7 @@ export interface ServerOptions {
    * redirects the rest. Default: "auto".
    */
   readonly standbyMode?: 'auto' | 'redirect' | 'forward';
-  /** Initial membership policy, for a cluster that has none yet; change it later with "understudyctl policy set". */
+  /** Initial membership policy, for a cluster that has none yet; change it later with "ctl policy set". */
   readonly policy?: PolicySettings;
   /**
    * How "member add" adds a voter: "join" as a learner that is promoted once in sync, or "voter" immediately, as in

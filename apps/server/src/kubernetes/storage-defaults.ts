@@ -45,7 +45,7 @@ export class StorageDefaults {
     const saved = parseBoolean((await readText(join(config.dataDir, FILE), disk)) ?? '');
     this.#areInUse = saved ?? (await this.#decide(config, isBootstrap));
     if (!this.#areInUse) return config;
-    if (!before) logger.info(defaults, 'this store uses the storage defaults of its StatefulSet');
+    if (!before) logger.info(defaults, 'this cluster uses the storage defaults of its StatefulSet');
     return { ...config, ...defaults, sharedValues: { ...config.sharedValues, ...sharedStorageValues(defaults) } };
   }
 

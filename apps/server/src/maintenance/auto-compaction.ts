@@ -83,7 +83,8 @@ export class AutoCompaction {
     void this.#timeline
       .save()
       .catch((error: unknown) => {
-        if (!this.#stopped) this.#logger.warn({ err: error }, 'could not save the timeline of automatic compaction');
+        if (!this.#stopped)
+          this.#logger.warn({ err: error }, 'could not save the revision times for automatic compaction');
       })
       .then(() => {
         this.#saveAtMs = nowMs + MIN_SAVE_INTERVAL_MS;

@@ -31,7 +31,7 @@ export async function downgrade(member: Member, { action, version }: DowngradeRe
   if (major !== ownMajor || below !== ownMinor - 1) throw RpcError.from(etcdErrors.invalidDowngradeTargetVersion);
   throw new RpcError(
     StatusCode.FAILED_PRECONDITION,
-    `understudy: no server of version ${major}.${below} reads the data of this cluster; to roll back to etcd, convert a snapshot with 'understudyctl snapshot export'`,
+    `understudy: no server of version ${major}.${below} reads the data of this cluster; to roll back to etcd, convert a snapshot with 'ctl snapshot export'`,
     { outcome: 'not-applied' },
   );
 }

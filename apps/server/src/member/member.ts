@@ -238,7 +238,7 @@ export class Member extends ReleasedMember implements LocalMember {
   }
 
   #tooNew({ since }: Pick<Command, 'since'>): RpcError {
-    const text = `understudy: this needs cluster version ${since}, and the cluster has ${this.state.version}; "understudyctl cluster status" says when it is raised`;
+    const text = `understudy: this needs cluster version ${since}, and the cluster has ${this.state.version}; "ctl cluster status" says when it is raised`;
     return new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
   }
 

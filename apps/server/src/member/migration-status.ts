@@ -18,7 +18,7 @@ const MAX_IDLE_MS = 5000;
 /** etcd's Go client retries reads and resumes watches after this code, so Kubernetes does not list again. */
 export const CLOSED_FOR_MIGRATION = {
   code: StatusCode.UNAVAILABLE,
-  text: 'understudy: this cluster is migrating from etcd, and serves no clients before "understudyctl migrate cutover" has opened it',
+  text: 'understudy: this cluster is migrating from etcd, and serves no clients before "ctl migrate cutover" has opened it',
   retryable: true,
   outcome: 'not-applied',
 } as const;
@@ -68,14 +68,13 @@ function summaryOf(status: Omit<MigrationStatus, 'summary'>): string {
   const etcd = `etcd ${status.sourceClusterId}`;
   if (phase === 'open') return `migrated from ${etcd} at revision ${revision}`;
   if (phase === 'aborted')
-    return `the migration from ${etcd} is aborted at revision ${revision}; "understudyctl migrate" resumes`;
+    return `the migration from ${etcd} is aborted at revision ${revision}; "ctl migrate" resumes`;
   const isRun = isRunning(status);
   if (phase === 'copying' || phase === 'following') {
     const position = `${phase} ${etcd}: revision ${revision} of ${sourceRevision}, ${sourceRevision - revision} behind`;
-    return isRun ? position : `${position}; no "understudyctl migrate" has run for ${Math.round(silentMs / 1000)} s`;
+    return isRun ? position : `${position}; no "ctl migrate" has run for ${Math.round(silentMs / 1000)} s`;
   }
   const fenced = `${etcd} is fenced${phase === 'proven' ? `, equal at revision ${revision}` : ''}`;
-  if (!isRun)
-    return `${fenced}; run "understudyctl migrate cutover" again before you stop etcd, or "understudyctl migrate abort"`;
+  if (!isRun) return `${fenced}; run "ctl migrate cutover" again before you stop etcd, or "ctl migrate abort"`;
   return phase === 'proven' ? `${fenced}, and must be stopped` : fenced;
 }

@@ -26,7 +26,7 @@ function closeCluster(member: Member): { stop(): void } {
     if (migration.isClosed || migration.record !== null || state.mvcc.revision > EMPTY_REVISION) {
       logger.info(
         migration.isClosed
-          ? 'clients are refused until "understudyctl migrate cutover" opens the cluster'
+          ? 'clients are refused until "ctl migrate cutover" opens the cluster'
           : '--await-migration has no effect, since the cluster has data',
       );
       return stop();

@@ -97,7 +97,7 @@ export class Ports {
     return listen(former).catch(() => {
       logger.warn(
         { urls: former },
-        'the peer port that the cluster knows is taken; no machine reaches this one until "understudyctl member update" sets its new URL',
+        'the peer port that the cluster knows is taken; no machine reaches this one until "ctl member update" sets its new URL',
       );
       return listen(listenPeerUrls);
     });
@@ -110,7 +110,7 @@ export class Ports {
       return await this.client.listenAlso(urls, this.#reserves, environment.network.listen);
     } catch (error) {
       if (!(error instanceof PortError) || !clientHttpUrlsImplied) throw error;
-      logger.warn({ urls }, 'loopback is not served, since its port is taken; give understudyctl --endpoints');
+      logger.warn({ urls }, 'loopback is not served, since its port is taken; give ctl --endpoints');
       return [];
     }
   }

@@ -32,12 +32,12 @@
 {{- include "understudy.claimName" . -}}
 {{- end -}}
 
-{{/* Refuses two stores with one name, as of two aliases without lookup. Only .Release is shared by all subcharts. */}}
+{{/* Refuses two clusters with one name, as of two aliases without lookup. Only .Release is shared by all subcharts. */}}
 {{- define "understudy.claimName" -}}
 {{- $name := include "understudy.name" . -}}
 {{- $key := print "understudy/" $name -}}
 {{- if ne (dig $key .Template.BasePath .Release) .Template.BasePath -}}
-{{- fail (printf "two stores of this release are called %s. Set nameOverride for each: for a new store, to its alias; for an existing one, to its pods' label app.kubernetes.io/name" $name) -}}
+{{- fail (printf "two clusters of this release are called %s. Set nameOverride for each: for a new cluster, to its alias; for an existing one, to its pods' label app.kubernetes.io/name" $name) -}}
 {{- end -}}
 {{- $_ := set .Release $key .Template.BasePath -}}
 {{- end -}}

@@ -11,7 +11,7 @@
 {{- end -}}
 
 {{/*
-(list $ NAME): the labels of the store with this name, as JSON; empty if there is no trace of it. Its StatefulSet is absent
+(list $ NAME): the labels of the cluster with this name, as JSON; empty if there is no trace of it. Its StatefulSet is absent
 while volumes are enlarged, and after an uninstall.
 */}}
 {{- define "understudy.storeLabels" -}}
@@ -53,8 +53,8 @@ while volumes are enlarged, and after an uninstall.
 {{- end -}}
 
 {{/*
-Whose defaults for compaction and quota the chart 0.1.0 has chosen for this store: "chart" or "server". If it is empty, the
-pods decide, since only they know whether the store is new.
+Whose defaults for compaction and quota the chart 0.1.0 has chosen for this cluster: "chart" or "server". If it is empty, the
+pods decide, since only they know whether the cluster is new.
 */}}
 {{- define "understudy.pinnedDefaults" -}}
 {{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-defaults" (include "understudy.name" .)) | dig "data" "storage" "" -}}

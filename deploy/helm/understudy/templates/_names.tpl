@@ -1,4 +1,4 @@
-{{/* The label that tells the stores of one release apart: the alias, unless the store may have been installed without it. */}}
+{{/* The label that tells the clusters of one release apart: the alias, unless the cluster may have been installed without it. */}}
 {{- define "understudy.appName" -}}
 {{- /* Cached in the chart's context, since every name needs it and each lookup is a request. */ -}}
 {{- if not .appName }}{{ $_ := set . "appName" (include "understudy.findAppName" .) }}{{ end -}}
@@ -21,7 +21,7 @@
   {{- $labels := include "understudy.storeLabels" (list . $plain) | fromJson -}}
   {{- if and (not $labels) (ne $plain $aliased) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $plain)) -}}
     {{- if not (or (include "understudy.storeLabels" (list . $aliased) | fromJson) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $aliased))) -}}
-      {{- fail (printf "the claim data-%s-0 may belong to the alias %s. To continue with its data, set nameOverride=understudy; for a new store, nameOverride=%s" $plain .Chart.Name $alias) -}}
+      {{- fail (printf "the claim data-%s-0 may belong to the alias %s. To continue with its data, set nameOverride=understudy; for a new cluster, nameOverride=%s" $plain .Chart.Name $alias) -}}
     {{- end -}}
   {{- end -}}
   {{- if include "understudy.isOwnChart" (list . $labels) }}{{ get $labels "app.kubernetes.io/name" }}{{ else }}{{ $alias }}{{ end -}}
@@ -101,7 +101,7 @@ understudy/store: {{ include "understudy.name" . | quote }}
 {{- end }}
 {{- end -}}
 
-{{/* Selects this store's pods, but not by a label that the installed ones lack. */}}
+{{/* Selects this cluster's pods, but not by a label that the installed ones lack. */}}
 {{- define "understudy.ownPods" -}}
 {{- $labels := include "understudy.installed" . | fromJson | dig "spec" "template" "metadata" "labels" dict -}}
 {{- if and $labels (not (hasKey $labels "understudy/store")) -}}

@@ -40,7 +40,7 @@
   {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
     {{- $labels := dig "metadata" "labels" dict . -}}
     {{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (include "understudy.isOwnChart" (list $ $labels)) -}}
-      {{- fail (printf "this upgrade replaces the StatefulSet %s with an empty store called %s; keep nameOverride and fullnameOverride as they were. To upgrade anyway, add --set forceRollout=%d" .metadata.name (include "understudy.name" $) $.Release.Revision) -}}
+      {{- fail (printf "this upgrade replaces the StatefulSet %s with an empty cluster called %s; keep nameOverride and fullnameOverride as they were. To upgrade anyway, add --set forceRollout=%d" .metadata.name (include "understudy.name" $) $.Release.Revision) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

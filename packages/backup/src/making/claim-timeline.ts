@@ -23,7 +23,7 @@ export function refuseUnrelated(
   if (newest === undefined || timelines.some((each) => [ownerId, restoredFrom, UNKNOWN_ID].includes(each.ownerId)))
     return;
   const whose = newest.clusterId === clusterId ? 'an earlier cluster with this id' : `cluster ${newest.clusterId}`;
-  const text = `${store.url} has the backups of ${whose}; restore from them, or ${OTHER_PREFIX}. If this cluster replaces that one, run "understudyctl backup reset" to start the next timeline`;
+  const text = `${store.url} has the backups of ${whose}; restore from them, or ${OTHER_PREFIX}. If this cluster replaces that one, run "ctl backup reset" to start the next timeline`;
   throw new BackupError('other-cluster', text);
 }
 

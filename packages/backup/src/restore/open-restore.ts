@@ -1,4 +1,4 @@
-/** Makes a snapshot file of a past state from a chain of backups. It only reads from the store. */
+/** Makes a snapshot file of a past state from a chain of backups. It does not change the backups. */
 import { tmpdir } from 'node:os';
 import { packSnapshot, type SnapshotChange } from '@understudy/mvcc';
 import { type Archive, checkKeys } from '../archive/archive.js';

@@ -21,7 +21,7 @@ import type { LocalMachine } from './local-machine.js';
 const REFUSED_RETRY_MS = 1000;
 
 const OTHER_BOOTSTRAP =
-  'a member with another store is refused: this cluster was bootstrapped or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
+  'a member with different data is refused: this cluster was bootstrapped or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
 
 export interface TransportSettings {
   /** See `LocalMember`. */

@@ -253,8 +253,8 @@ export class StandbyLoop {
     const isUnfit = unfit !== '';
     if (isUnfit === this.#isUnfit) return;
     this.#isUnfit = isUnfit;
-    if (isUnfit) this.#deps.logger.warn({ code: 'unfit' }, `this machine is unfit to vote: ${unfit}`);
-    else this.#deps.logger.info('this machine is fit to vote now');
+    if (isUnfit) this.#deps.logger.warn({ code: 'unfit' }, `this machine is not eligible to vote: ${unfit}`);
+    else this.#deps.logger.info('this machine is eligible to vote now');
   }
 
   /** A voter names its leader. Only a later term counts, since a voter may lag behind. */

@@ -64,7 +64,7 @@ function whyNoVote({ view, policy, voters, target }: Situation, machine: MemberV
   if ((areReplicas && (machine.ordinal ?? 0) >= target) || (!isLearner && machine.standbyOnly)) return undefined;
   const who = isLearner ? describeMember(machine) : describeStandby(machine);
   const unfit = isLearner ? whyUnfit(view, machine) : whyNotActivated(view, machine);
-  if (unfit !== undefined) return `${who} is unfit to vote: ${unfit}`;
+  if (unfit !== undefined) return `${who} is not eligible to vote: ${unfit}`;
   if (machine.inspection === null) return `${who} is being checked`;
   // Standbys without an ordinal may all turn ready before the first voter stops, and then nothing could hold the rollout.
   if ((isLearner || areReplicas) && toleranceWith(voters) > 0) return undefined;

@@ -34,30 +34,30 @@ const CHECK_MEMBER = 'Check its disk and its network, or remove it.';
 const KINDS = {
   NOSPACE: [
     'critical',
-    'has found the store full, so writes are refused',
-    'Run "understudyctl compact REVISION" to discard old versions of keys, then "understudyctl defrag --cluster" and "understudyctl alarm disarm". If that frees too little, delete keys and repeat.',
+    'has found the database full, so writes are refused',
+    'Run "ctl compact REVISION" to discard old versions of keys, then "ctl defrag --cluster" and "ctl alarm disarm". If that frees too little, delete keys and repeat.',
   ],
   'quota-nearly-full': [
     'warning',
-    'The store is nearly full',
-    'Run "understudyctl compact REVISION" to discard old versions of keys, set --auto-compaction-retention, or raise --quota-backend-bytes on all members.',
+    'The database is nearly full',
+    'Run "ctl compact REVISION" to discard old versions of keys, set --auto-compaction-retention, or raise --quota-backend-bytes on all members.',
   ],
   CORRUPT: [
     'critical',
     'has other data than the rest, so writes are refused',
-    'Replace this member, then run "understudyctl alarm disarm".',
+    'Replace this member, then run "ctl alarm disarm".',
   ],
   repairing: ['warning', 'is repairing corrupt data', 'If this happens again, replace its disk.'],
   'repair-blocked': [
     'critical',
     'has corrupt data, and cannot repair it',
-    'Start any member that is down, and check its free disk space. If no good copy is left, overwrite the keys that its log names and compact (if writes still succeed), or restore a backup, or run "understudyctl recover --salvage --bump-revision 1000000000".',
+    'Start any member that is down, and check its free disk space. If no good copy is left, overwrite the keys that its log names and compact (if writes still succeed), or restore a backup, or run "ctl recover --salvage --bump-revision 1000000000".',
   ],
   unreachable: ['warning', 'cannot be reached', 'Check that it runs, and the network to it.'],
   'standbys-unreachable': [
     'warning',
     '',
-    'Check the machines that "understudyctl standby list" shows as unreachable, and their network. The leader forgets them after removeDelay.',
+    'Check the machines that "ctl standby list" shows as unreachable, and their network. The leader forgets them after removeDelay.',
   ],
   flapping: ['warning', 'keeps becoming unreachable', 'Check its network and its load, or drain it.'],
   'no-replacement': [
@@ -94,7 +94,7 @@ const KINDS = {
   'second-leader': [
     'critical',
     'is one of two leaders',
-    'Choose the side to keep, and stop the other. Then run "understudyctl recover" on its directory for an independent copy, or start it with an empty one and --join.',
+    'Choose the side to keep, and stop the other. Then run "ctl recover" on its directory for an independent copy, or start it with an empty one and --join.',
   ],
   'address-changed': [
     'warning',
@@ -104,7 +104,7 @@ const KINDS = {
   'other-cluster': ['critical', 'is in one of several separate clusters', ''],
   'voters-scaled-away': ['critical', 'has no quorum', ''],
   'low-memory': ['warning', 'will run out of memory if the state grows', ''],
-  unfit: ['warning', 'is unfit to vote', ''],
+  unfit: ['warning', 'is not eligible to vote', ''],
   'limits-cluster': ['warning', 'can vote, but limits the cluster as a voter', ''],
   'link-down': [
     'warning',
@@ -117,7 +117,7 @@ const KINDS = {
     'Start another machine with --join, or lower activeSize.',
   ],
   'waits-for-size': ['info', 'will wait as a learner', ''],
-  'standbys-unused': ['info', 'The cluster survives no failure, while fit standbys wait', ''],
+  'standbys-unused': ['info', 'The cluster survives no failure, while eligible standbys wait', ''],
   'zone-majority': [
     'warning',
     'The loss of one zone would stop the cluster',
@@ -131,27 +131,27 @@ const KINDS = {
   'backup-late': [
     'warning',
     'Backups are late',
-    'Check the load of the backup writer, and its bandwidth to the store.',
+    'Check the load of the backup writer, and its bandwidth to the backup location.',
   ],
   'backup-missing': [
     'critical',
-    "The store does not have this cluster's backups",
-    'Check the mount or the bucket. If the backups are gone for good, run "understudyctl backup reset" to start new ones.',
+    "The backup location does not have this cluster's backups",
+    'Check the mount or the bucket. If the backups are gone for good, run "ctl backup reset" to start new ones.',
   ],
   'backup-unconfigured': [
     'warning',
     'Backups have stopped',
-    'Start the members with --backup-url. If backups were turned off on purpose, run "understudyctl backup reset".',
+    'Start the members with --backup-url. If backups were turned off on purpose, run "ctl backup reset".',
   ],
   'migration-pending': [
     'warning',
     'Clients are refused until a migration from etcd opens this cluster, and none is running',
-    'Run "understudyctl migrate --from=URL". To use the cluster without one, start it with empty data directories and without --await-migration.',
+    'Run "ctl migrate --from=URL". To use the cluster without one, start it with empty data directories and without --await-migration.',
   ],
   'cutover-interrupted': [
     'critical',
     'A cutover was interrupted, so neither etcd nor this cluster accepts writes',
-    'Run "understudyctl migrate cutover" again, or "understudyctl migrate abort".',
+    'Run "ctl migrate cutover" again, or "ctl migrate abort".',
   ],
   'auth-pending': [
     'warning',
@@ -163,7 +163,7 @@ const KINDS = {
   'data-set-aside': [
     'info',
     'keeps data that this cluster may lack',
-    'Read a copy of it with "understudyctl recover", or delete those folders from its data directory.',
+    'Read a copy of it with "ctl recover", or delete those folders from its data directory.',
   ],
   'version-pending': ['info', '', ''],
   other: ['warning', '', ''],

@@ -54,7 +54,7 @@ function standbyProblems(view: ClusterView): Problem[] {
     )
     .flatMap((standby) => fitnessProblems(view, standby));
   return [
-    ...firstFew(problems, 'unfit', 'are unfit to vote: see "understudyctl standby list"'),
+    ...firstFew(problems, 'unfit', 'are not eligible to vote: see "ctl standby list"'),
     ...firstFew(problems, 'limits-cluster', 'would limit the cluster as voters'),
   ];
 }

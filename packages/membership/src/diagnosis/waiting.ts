@@ -13,7 +13,7 @@ export function unstartedProblem(view: ClusterView, policy: Policy, member: Memb
   const start = `Start it with the environment that "${command}" printed, or with --join.`;
   const isOverdue = member.track.lookedAtMs - member.addedAtMs >= policy.learnerStallMs;
   if (isOverdue || view.alarms.some(({ alarm, memberId }) => alarm === 'never-started' && memberId === member.id)) {
-    const remedy = `${start} If it runs, read its log. To give it up, run "understudyctl member remove ${word}".`;
+    const remedy = `${start} If it runs, read its log. To give it up, run "ctl member remove ${word}".`;
     return { ...problemOf('never-started', member, cause), remedy };
   }
   return { ...problemOf('awaiting-start', member), remedy: `${start} ${afterStart(view, policy, member, word)}` };
@@ -21,7 +21,7 @@ export function unstartedProblem(view: ClusterView, policy: Policy, member: Memb
 
 function afterStart(view: ClusterView, policy: Policy, member: MemberView, word: string): string {
   if (member.role !== MemberRole.Learner) return 'It then copies the data.';
-  if (member.promotion === 'manual') return `When it is in sync, run "understudyctl member promote ${word}".`;
+  if (member.promotion === 'manual') return `When it is in sync, run "ctl member promote ${word}".`;
   if (!triggersOf(member, policy).join || sizeToVote(view, policy, member) !== undefined)
     return 'It then copies the data, and waits until a voter is needed.';
   const isAlone = view.members.filter(({ role }) => role === MemberRole.Voter).length === 1;
@@ -34,7 +34,7 @@ export function lostProblem({ paused, maxAutoRemovals }: Policy, member: MemberV
   const problem = problemOf('data-lost', member);
   if (!paused && maxAutoRemovals > 0) return problem;
   const command = paused ? 'resume' : 'policy set maxAutoRemovals=default';
-  return { ...problem, remedy: `Run "understudyctl ${command}", so that the leader can replace the old member.` };
+  return { ...problem, remedy: `Run "ctl ${command}", so that the leader can replace the old member.` };
 }
 
 /** Machines that could vote if the size were larger. */
@@ -59,5 +59,5 @@ function makeRoom({ replicas }: ClusterView, activeSize: number, presentSize: nu
 }
 
 function setSize(size: number): string {
-  return `"understudyctl policy set activeSize=${size}"`;
+  return `"ctl policy set activeSize=${size}"`;
 }

@@ -146,7 +146,7 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
   }
   const unfit = whyUnfit(situation.view, member);
   if (unfit !== undefined && blocksStandby(situation, assignments))
-    return remove(situation, member, 'stalled', counts, `remove ${who}: it is unfit to vote: ${unfit}`);
+    return remove(situation, member, 'stalled', counts, `remove ${who}: it is not eligible to vote: ${unfit}`);
   if (member.answers) return NOTHING;
   const limit = formatDuration(policy.learnerStallMs);
   const text = `${who} ${describeDownTime(member, nowMs)}; after ${limit} without progress, it is removed`;

@@ -80,7 +80,7 @@ export function holdLearner(situation: Situation, learner: MemberView): Hold | u
   }
   if (learner.inspection === null) return holdMember(learner, 'probing', `${who} is being checked`);
   const unfit = whyUnfit(view, learner);
-  return unfit === undefined ? undefined : holdMember(learner, 'unhealthy', `${who} is unfit to vote: ${unfit}`);
+  return unfit === undefined ? undefined : holdMember(learner, 'unhealthy', `${who} is not eligible to vote: ${unfit}`);
 }
 
 /** Why the learner's inspection keeps the automation from promoting it; undefined if nothing does. */

@@ -22,7 +22,7 @@ export function sizeToVote(view: ClusterView, policy: Policy, member: MemberView
   return waits ? staying.length + joining.length : undefined;
 }
 
-/** The size that survives a failure. Undefined if the present one does, or if too few fit standbys wait to reach it. */
+/** The size that survives a failure. Undefined if the present one does, or if too few eligible standbys wait to reach it. */
 export function sizeToSurvive(view: ClusterView, policy: Policy): number | undefined {
   const { staying, target } = assess(view, policy, 0);
   if (view.replicas != null || Math.max(target, staying.length) >= SIZE_TO_SURVIVE) return undefined;

@@ -35,7 +35,7 @@ export function whyIneligible({ view }: Pick<Situation, 'view'>, standby: Standb
   if (standby.drained) return 'drained';
   if (isScaledAway(view, standby)) return 'scaled away';
   const { state, reasons } = verdictOf(view, standby);
-  return state === 'unfit' ? (LABELS[reasons[0]?.code ?? ''] ?? 'unfit') : undefined;
+  return state === 'unfit' ? (LABELS[reasons[0]?.code ?? ''] ?? 'not eligible') : undefined;
 }
 
 /** The few standbys that would be activated first, and are worth frequent inspections. */

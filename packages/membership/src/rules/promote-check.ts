@@ -48,7 +48,7 @@ export function checkPromote(
   }
   if (!options.strict) return ALLOWED;
   const obstacles = promotionObstacles(view, member, true);
-  if (obstacles.length > 0) return refuse('unhealthy', `${who} is unfit to vote: ${describeReasons(obstacles)}`);
+  if (obstacles.length > 0) return refuse('unhealthy', `${who} is not eligible to vote: ${describeReasons(obstacles)}`);
   return checkStarted(view);
 }
 

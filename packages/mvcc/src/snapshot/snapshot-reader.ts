@@ -189,6 +189,6 @@ class SnapshotParser {
 }
 
 function foreign(): MvccError {
-  const advice = '"understudyctl snapshot restore" converts it';
+  const advice = '"ctl snapshot restore" converts it';
   return new MvccError('foreign-snapshot', `this is a snapshot of etcd, which has another format: ${advice}`);
 }

@@ -67,11 +67,11 @@ export class RecordReader {
     const { store, prefix, onCorruption } = this.deps;
     const key = revisionKey(prefix, main, sub);
     const record = this.log.copied.get(main, sub) ?? store.getSync(key);
-    if (record === undefined) throw this.damaged(key, `version ${main}.${sub} is missing in the store`);
+    if (record === undefined) throw this.damaged(key, `version ${main}.${sub} is missing in the database`);
     // The store of a host that repairs has verified the checksum.
     const isIntact = onCorruption !== undefined || faultOf(record) === null;
     if (!isIntact || checksumOf(record) !== entry.checksumAt(position)) {
-      throw this.damaged(key, `version ${main}.${sub} in the store is not what was written`);
+      throw this.damaged(key, `version ${main}.${sub} in the database is not what was written`);
     }
     if (entry.isNewest(position) && entry.live) this.cache.add(entry, record, 'read');
     return record;

@@ -329,7 +329,7 @@ function append(
 ): string | null {
   let previous = found[found.length - 1];
   for (const { value } of records) {
-    if (!areVerified && faultOf(value) !== null) return 'a version in the store is not what was written';
+    if (!areVerified && faultOf(value) !== null) return 'a version in the database is not what was written';
     const main = mainOf(value);
     const sub = subOf(value);
     const current = previous === undefined ? first : mainOf(previous);

@@ -116,12 +116,12 @@ export const CONDITIONS = {
     problems: ['disk-full'],
   },
   NOSPACE: {
-    meaning: 'the store is full',
+    meaning: 'the database is full',
     blocks: 'writes that need space',
     probes: ['health', 'serializable', 'grpc'],
     excludedAs: 'NOSPACE',
     problems: ['NOSPACE'],
-    outage: 'The store is full (NOSPACE): writes are refused.',
+    outage: 'The database is full (NOSPACE): writes are refused.',
   },
   CORRUPT: {
     meaning: "the members' data differs",

@@ -14,7 +14,7 @@ export function descriptorOf(socket: Socket, logger: Logger): number {
   if (typeof descriptor === 'number') return descriptor;
   // A server may also be handed an in-memory stream, or a socket that is already closed.
   if (socket instanceof Socket && !socket.destroyed) {
-    warnOnce(logger, '_handle.fd', 'connections can use up the file descriptors that the store needs');
+    warnOnce(logger, '_handle.fd', 'connections can use up the file descriptors that the database needs');
   }
   return -1;
 }

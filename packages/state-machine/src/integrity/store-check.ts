@@ -52,5 +52,5 @@ async function findContentFault(context: Context, rest: () => Promise<void>): Pr
     }
     await rest();
   }
-  return versions > written ? `the store has ${versions} versions; ${written} were written` : check.fault();
+  return versions > written ? `the database has ${versions} versions; ${written} were written` : check.fault();
 }

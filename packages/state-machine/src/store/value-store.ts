@@ -243,7 +243,7 @@ export class ValueStore implements Store {
     const damage = verifyRecord(key, value);
     if (damage === null) return null;
     this.report({ key, detail: damage.message });
-    return `a record in the store is not what was written: ${damage.message}`;
+    return `a record in the database is not what was written: ${damage.message}`;
   }
 
   async #verifyAll(records: readonly StoreRecord[], substitute?: Substitute): Promise<readonly StoreRecord[]> {

@@ -8,7 +8,7 @@ import { namesOf, type Site } from './site.js';
 /** A machine that has failed repeatedly is not promoted for a minute. */
 const HEALTHY_WITHIN_MS = 180_000;
 
-/** The failure tolerance is full, and every machine is fit to vote. */
+/** The failure tolerance is full, and every machine is eligible to vote. */
 export async function expectHealth(site: Site): Promise<void> {
   await expectTolerance(site.fleet, site.client, site.inventory.machines);
   await site.expect('claims-made', HEALTHY_WITHIN_MS, async () => {

@@ -55,7 +55,7 @@ export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Repo
     [
       ['CLUSTER', [plain(healthLine({ ...state, status })), ...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
-      ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "understudyctl standby list" has all.`] : []],
+      ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
       ['DRAINED', drainedLines(standbys)],
       ['BACKUPS', backupLines(backup)],
       ['PROBLEMS', [...problemLines(state), ...addressProblems(members)].map(plain)],
@@ -121,7 +121,7 @@ function machineTable(all: readonly LadderMember[], standbys: readonly StandbyEn
 function memberState(member: LadderMember): string {
   return [
     condition(member),
-    ...(member.answers && member.verdict?.state === 'unfit' ? ['unfit'] : []),
+    ...(member.answers && member.verdict?.state === 'unfit' ? ['not eligible'] : []),
     ...(member.draining ? ['draining'] : []),
     ...(member.alarms?.includes('flapping') ? ['flapping'] : []),
   ].join(', ');
@@ -148,7 +148,7 @@ function drainedLines(standbys: readonly StandbyEntry[]): string[] {
     .slice(0, MAX_STANDBYS)
     .map(
       ({ name, peerUrls }) =>
-        `${name} is not activated, since an operator removed the member at its address. To use it: understudyctl member add ${name} --peer-urls=${peerUrls.join(',')}`,
+        `${name} is not activated, since an operator removed the member at its address. To use it: ctl member add ${name} --peer-urls=${peerUrls.join(',')}`,
     );
 }
 
@@ -158,6 +158,7 @@ function standbyState(standby: StandbyEntry): string {
   if (untrusted !== undefined) return 'needs approval';
   if (reserved) return 'reserved';
   if (drained || standbyOnly) return drained ? 'drained' : 'standby only';
+  if (verdict?.state === 'unfit') return 'not eligible';
   return verdict?.state === 'fit' ? 'ready' : (verdict?.state ?? 'unverified');
 }
 
@@ -178,9 +179,9 @@ function nextSteps({ actions, holds, pausedActions, members }: ClusterStatusResp
 
 function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonly LadderMember[]): string {
   const member = members.find(({ id }) => id === memberId);
-  if (reason === 'paused') return `${text}; "understudyctl resume" ends the pause`;
+  if (reason === 'paused') return `${text}; "ctl resume" ends the pause`;
   if (reason === 'manual' && member?.answers === true)
-    return `${text}: "understudyctl member promote ${memberArgument(member, members)}"`;
+    return `${text}: "ctl member promote ${memberArgument(member, members)}"`;
   return waitMs === 0 ? text : `${text} (in ${age(waitMs)})`;
 }
 

@@ -9,7 +9,7 @@ import { fitsWidth, type Section, screen } from './screen.js';
 
 /** A terminal has 24, and the command and the next prompt take one each. */
 const MAX_LINES = 22;
-const HINT = '"understudyctl status --all" also shows resources, timings and clients.';
+const HINT = '"ctl status --all" also shows resources, timings and clients.';
 
 const SLOWNESS = ['slow', 'disk-slow', 'disk-stalled', 'not-acknowledging', 'flapping'];
 const SPACE = ['NOSPACE', 'quota-nearly-full', 'disk-full', 'low-memory'];

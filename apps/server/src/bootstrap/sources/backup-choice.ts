@@ -29,7 +29,7 @@ export async function chooseBackups(
     const { number, clusterId } = use.timeline;
     const insist = isElsewhere
       ? 'give --backup-url an empty prefix'
-      : `run "understudyctl backup restore --timeline ${named.timeline}", or give this URL as --backup-restore-url and an empty prefix as --backup-url`;
+      : `run "ctl backup restore --timeline ${named.timeline}", or give this URL as --backup-restore-url and an empty prefix as --backup-url`;
     throw ConfigError.forFlag(
       flag,
       `${own.store.url} has backups that may be newer, in timeline ${number} of cluster ${clusterId}. To restore those, remove this flag. To restore what it names, ${insist}`,

@@ -37,7 +37,7 @@ export async function bootstrapFromBackup(
   if (plan.bootstrap.length > 1 && !own.registration) {
     throw ConfigError.forFlag(
       'backup-restore',
-      '--initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "understudyctl backup restore" on each',
+      '--initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "ctl backup restore" on each',
     );
   }
   if (plan.restoreReason !== undefined) logger.warn(plan.restoreReason);
@@ -118,7 +118,7 @@ async function openChosen(
     const refuse = (advice: string) => ConfigError.forFlag('backup-restore', `${cause.message}; ${advice}`, { cause });
     if (cause.reason === 'branches') {
       throw refuse(
-        `choose one with ${kind === 'used-seed' ? '"understudyctl backup restore --timeline"' : '--backup-restore-timeline'}`,
+        `choose one with ${kind === 'used-seed' ? '"ctl backup restore --timeline"' : '--backup-restore-timeline'}`,
       );
     }
     if (cause.code !== 'not-found' || timeline !== undefined) throw cause;

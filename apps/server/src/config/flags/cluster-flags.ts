@@ -34,7 +34,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       default: false,
-      help: 'in a cluster that was never written to, refuse clients until "understudyctl migrate cutover" opens it; no effect on a cluster with data',
+      help: 'in a cluster that was never written to, refuse clients until "ctl migrate cutover" opens it; no effect on a cluster with data',
     },
     {
       name: 'join',
@@ -102,7 +102,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'duration',
       value: 'duration',
       indirect: true,
-      help: 'default of --auto-compaction-retention for a store that began with a StatefulSet default; older data keeps its history',
+      help: 'default of --auto-compaction-retention for a cluster that began with a StatefulSet default; older data keeps its history',
     },
     {
       name: 'statefulset-quota-backend-bytes',
@@ -110,7 +110,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'bytes',
       indirect: true,
-      help: 'default of --quota-backend-bytes for a store that began with a StatefulSet default; older data keeps its quota',
+      help: 'default of --quota-backend-bytes for a cluster that began with a StatefulSet default; older data keeps its quota',
     },
     {
       name: 'discovery-srv',

@@ -31,7 +31,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'file',
       indirect: true,
       shared: 'name',
-      help: 'shared secret of at least 16 bytes, or a list of them during a rotation; a standby needs one of the leader\'s, a verified peer certificate or "understudyctl standby approve" to become a member',
+      help: 'shared secret of at least 16 bytes, or a list of them during a rotation; a standby needs one of the leader\'s, a verified peer certificate or "ctl standby approve" to become a member',
     },
     {
       name: 'on-removal',
@@ -74,7 +74,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'policy',
       value: 'name=value ...',
       indirect: true,
-      help: 'initial membership policy, for a cluster that has none yet; change it later with "understudyctl policy set"',
+      help: 'initial membership policy, for a cluster that has none yet; change it later with "ctl policy set"',
     },
     {
       name: 'max-learners',

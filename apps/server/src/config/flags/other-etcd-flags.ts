@@ -65,7 +65,7 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
   {
     name: 'max-snapshots',
     accepted: ['5'],
-    refusal: 'there are no snapshot files to keep; "understudyctl snapshot save" makes one',
+    refusal: 'there are no snapshot files to keep; "ctl snapshot save" makes one',
     harmless: true,
   },
   {

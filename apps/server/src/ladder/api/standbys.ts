@@ -53,7 +53,7 @@ export function approvalProblems(registrar: Registrar): Problem[] {
     return { ...problemOf('needs-approval', machine, one.untrusted), machine: one.name };
   });
   const more = waiting.length - named.length;
-  const text = `${more} more standbys wait for an approval: see "understudyctl standby list"`;
+  const text = `${more} more standbys wait for an approval: see "ctl standby list"`;
   return more === 0 ? named : [...named, { ...problemOf('needs-approval', null), text }];
 }
 

@@ -87,7 +87,7 @@ function withDisarmAdvice(alarm: Problem, member: Member): Problem {
   const usage = `${member.config.name} uses only ${Math.round(100 * share)}% of its quota`;
   return {
     ...alarm,
-    remedy: `Run "understudyctl alarm disarm": ${usage}. If the alarm returns, check the quota and the disk of each member, or delete keys and compact.`,
+    remedy: `Run "ctl alarm disarm": ${usage}. If the alarm returns, check the quota and the disk of each member, or delete keys and compact.`,
   };
 }
 

@@ -24,7 +24,7 @@ export async function forceByFlag({ dataDir }: Config, logger: Logger): Promise<
     if (known !== null && known.members.length > 1) {
       throw ConfigError.forFlag(
         'force-new-cluster',
-        `${dataDir} was made a cluster of one already, and members have joined it since; remove the flag. To remove those members, use "understudyctl recover --bump-revision 1000000000"`,
+        `${dataDir} was made a cluster of one already, and members have joined it since; remove the flag. To remove those members, use "ctl recover --bump-revision 1000000000"`,
       );
     }
     logger.warn('--force-new-cluster has no effect any more: this is a new cluster already; remove the flag');
@@ -42,6 +42,6 @@ export async function forceByFlag({ dataDir }: Config, logger: Logger): Promise<
       knownCommitted: forced.knownCommitted,
       removed: forced.removed.map(formatId),
     },
-    'made this member a cluster of one by force. Revisions that it lacks are issued again: if clients may have seen any, stop it and run "understudyctl recover --bump-revision 1000000000"',
+    'made this member a cluster of one by force. Revisions that it lacks are issued again: if clients may have seen any, stop it and run "ctl recover --bump-revision 1000000000"',
   );
 }

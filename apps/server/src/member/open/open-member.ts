@@ -157,7 +157,7 @@ async function openLog({ logger, peerPort }: StorageDeps, config: Config, wal: W
   if (log.engine !== options.engine) {
     logger.info(
       { engine: log.engine, flag: options.engine },
-      `the log keeps its engine, since --wal-engine is for a new data directory; to change it, stop this member and run "understudyctl wal convert --to ${options.engine}" on the directory`,
+      `the log keeps its engine, since --wal-engine is for a new data directory; to change it, stop this member and run "ctl wal convert --to ${options.engine}" on the directory`,
     );
   }
   return log;

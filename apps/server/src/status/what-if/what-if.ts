@@ -69,7 +69,7 @@ function unverifiedVoters(before: Model, after: Model): string[] {
   const voters = new Set(after.members.filter(({ role }) => role === 'voter').map(({ key }) => key));
   return [...before.members.filter(({ role }) => role !== 'voter'), ...before.standbys]
     .filter((machine) => voters.has(machine.key) && verdictOf(before, machine).state === 'unverified')
-    .map((machine) => `${labelOf(machine)} is fit to vote, which is unverified.`);
+    .map((machine) => `${labelOf(machine)} is eligible to vote, which is unverified.`);
 }
 
 function presentModel({ member: { state, config }, ladder }: WhatIfDeps): Model {
