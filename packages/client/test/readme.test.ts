@@ -17,13 +17,13 @@ it('the README shows the example as it is', () => {
   expect(readme).toContain(`\`\`\`ts\n${example}\`\`\``);
 });
 
-it('the example runs', async () => {
+it('the example prints what the README says', async () => {
   const cluster = await FakeCluster.start(1);
   const lines: string[] = [];
   vi.spyOn(console, 'log').mockImplementation((...words: unknown[]) => void lines.push(words.join(' ')));
   const endpoint = cluster.endpoints[0] as string;
   writeFileSync(copy, example.replace('127.0.0.1:2379', endpoint).replace('@understudy/client', '../src/index.js'));
   await import(/* @vite-ignore */ pathToFileURL(copy).href);
-  expect(lines).toEqual(['dark 2', 'put config/theme light', 'elected']);
+  expect(readme).toContain(`\`\`\`text\n${lines.join('\n')}\n\`\`\``);
   await cluster.close();
 });

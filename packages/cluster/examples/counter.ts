@@ -1,20 +1,35 @@
+import { createInterface } from 'node:readline';
 import { defineState, startReplica } from '@understudy/cluster';
 
+// Every member has a copy of the state, and applies the same commands to it in the same order.
 const counter = defineState({
   initial: { count: 0 },
   commands: {
     add(state, amount: number) {
-      if (state.count + amount < 0) throw new Error('the count must not be negative');
+      if (!Number.isSafeInteger(amount)) throw new Error('the amount must be a whole number');
       state.count += amount;
       return state.count;
     },
   },
 });
 
-const peers = [7001, 7002, 7003].map((port) => `http://127.0.0.1:${port}`);
-const shared = { peers, secret: 'use your own secret here', state: counter };
-const replicas = await Promise.all(peers.map((url, n) => startReplica({ ...shared, url, directory: `data/${n}` })));
-for (const replica of replicas) await replica.ready();
-for (const replica of replicas) console.log(await replica.propose('add', 5)); // 5, 10, 15
-for (const replica of replicas) console.log(await replica.read(({ count }) => count)); // 15, 15, 15
-await Promise.all(replicas.map((replica) => replica.stop()));
+const port = process.argv[2];
+const replica = await startReplica({
+  state: counter,
+  url: `http://127.0.0.1:${port}`,
+  directory: `data/${port}`,
+  peers: ['http://127.0.0.1:7001', 'http://127.0.0.1:7002', 'http://127.0.0.1:7003'],
+  secret: 'use your own secret here',
+});
+await replica.ready();
+
+console.log('Type a number to add it, or "get".');
+for await (const line of createInterface({ input: process.stdin })) {
+  try {
+    if (line === 'get') console.log(`the count is ${await replica.read((state) => state.count)}`);
+    else console.log(`the count is now ${await replica.propose('add', Number(line))}`);
+  } catch (error) {
+    console.log(String(error));
+  }
+}
+await replica.stop();

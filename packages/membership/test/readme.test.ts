@@ -13,15 +13,8 @@ async function printed(name: string): Promise<unknown[]> {
 
 it('the example of the README is the one that runs here, and prints what it says', async () => {
   expect(read('../README.md')).toContain(`\`\`\`ts\n${read('../examples/promote-when-safe.ts')}\`\`\``);
-  expect(await printed('promote-when-safe')).toEqual([
-    'n4 (0000000000000004) has kept up with the leader for 2s; it must for 5s',
-    'promote n4 (0000000000000004), 0 entries behind',
-    {
-      ok: false,
-      reason: 'peer-url-exists',
-      text: 'http://10.0.0.4:2380 is a peer URL of n4 (0000000000000004)',
-    },
-  ]);
+  const lines = await printed('promote-when-safe');
+  expect(read('../README.md')).toContain(`\`\`\`text\n${lines.join('\n')}\n\`\`\``);
 });
 
 it('the second example reserves a standby for an unreachable voter, and activates it', async () => {

@@ -1,33 +1,43 @@
-import { type ConfState, EMPTY_CONF_STATE, type Message, RawNode } from '@understudy/raft-core';
+import { EMPTY_CONF_STATE, type Message, RawNode } from '@understudy/raft-core';
 import { bootstrappedLog } from '@understudy/raft-core/testing';
 
-// Three members in one process, which agree on a greeting.
-const confState: ConfState = { ...EMPTY_CONF_STATE, voters: [1, 2, 3] };
-const wire: Message[] = [];
-const members = confState.voters.map((id) => {
-  const log = bootstrappedLog(confState, 1, 1); // yours is durable
-  const node = new RawNode({ storage: log, random: (max) => (id * 3) % max }, { id, applied: 1, preVote: true });
-  return { log, node, applied: '' };
+const voters = [1, 2, 3];
+const network: Message[] = [];
+const members = voters.map((id) => {
+  // The log begins with the list of voters, at index 1 in term 1.
+  const log = bootstrappedLog({ ...EMPTY_CONF_STATE, voters }, 1, 1);
+  // Raft randomizes election timeouts. These fixed numbers let member 1 time out first.
+  const node = new RawNode({ storage: log, random: (max) => id % max }, { id, applied: 1, preVote: true });
+  return { id, log, node };
 });
 
-const turn = (): void => {
-  for (const member of members) {
-    if (!member.node.hasReady()) continue;
-    const ready = member.node.ready();
-    if (ready.hardState !== null) member.log.hardState = ready.hardState; // 1. durable, before anything is sent
-    member.log.append(ready.entries);
-    wire.push(...ready.messages); // 2. sent
-    for (const entry of ready.committedEntries) member.applied += String.fromCharCode(...entry.data); // 3. applied
-    member.node.advance(); // 4. done
+/** Does the work that the nodes ask for, until none is left. */
+function work(): void {
+  while (members.some(({ node }) => node.hasReady())) {
+    for (const { id, log, node } of members.filter(({ node }) => node.hasReady())) {
+      const ready = node.ready();
+      // 1. Store the term, the vote and the new entries.
+      if (ready.hardState !== null) log.hardState = ready.hardState;
+      log.append(ready.entries);
+      // 2. Send the messages.
+      network.push(...ready.messages);
+      // 3. Apply the entries that a majority has stored. A new leader's first entry is empty.
+      for (const { data } of ready.committedEntries) {
+        if (data.length > 0) console.log(`member ${id} applies "${new TextDecoder().decode(data)}"`);
+      }
+      node.advance();
+    }
+    for (const message of network.splice(0)) members[message.to - 1]?.node.step(message);
   }
-  for (const message of wire.splice(0)) members[message.to - 1]?.node.step(message);
-};
-
-while (members.every(({ node }) => node.lead === 0)) {
-  for (const { node } of members) node.tick(); // yours comes from a timer
-  turn();
 }
-for (let turns = 0; turns < 10; turns++) turn();
-members[2]?.node.propose([Uint8Array.from([104, 105])]); // on any member: a follower sends it on
-for (let turns = 0; turns < 10; turns++) turn();
-console.log(members.map(({ applied }) => applied)); // [ 'hi', 'hi', 'hi' ]
+
+// Let time pass until there is a leader. A real program ticks from a timer.
+while (members.every(({ node }) => node.lead === 0)) {
+  for (const { node } of members) node.tick();
+  work();
+}
+console.log(`member ${members[0]?.node.lead} leads`);
+
+// Any member can propose. Member 3 forwards this entry to the leader.
+members[2]?.node.propose([new TextEncoder().encode('hello')]);
+work();

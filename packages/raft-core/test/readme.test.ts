@@ -4,10 +4,10 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '..', path), 'utf8');
 
-it('the example of the README is the one in examples, and runs', async () => {
+it('the example of the README is the one in examples, and prints what it says', async () => {
   expect(read('README.md')).toContain(`\`\`\`ts\n${read('examples/three-members.ts')}\`\`\``);
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   onTestFinished(() => log.mockRestore());
   await import('../examples/three-members.js');
-  expect(log.mock.calls).toEqual([[['hi', 'hi', 'hi']]]);
+  expect(read('README.md')).toContain(`\`\`\`text\n${log.mock.calls.join('\n')}\n\`\`\``);
 });

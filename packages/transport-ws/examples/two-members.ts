@@ -1,34 +1,44 @@
 import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { WsTransport } from '@understudy/transport-ws';
 
-const greetings = new EventEmitter();
-let missing = 4;
-
-async function member(memberId: number, port: number, otherId: number, otherPort: number): Promise<WsTransport> {
+async function startMember(id: number, peerId: number) {
   const transport = new WsTransport({
-    identity: { clusterId: 1, memberId, directoryId: `disk-${memberId}`, bootCount: 1 },
-    admit: ({ memberId: id }) => (id === otherId ? { ok: true } : { ok: false, reason: 'unknown-member' }),
+    identity: { clusterId: 1, memberId: id, directoryId: `disk-${id}`, bootCount: 1 },
+    // You decide who may connect.
+    admit: ({ memberId }) => (memberId === peerId ? { ok: true } : { ok: false, reason: 'unknown-member' }),
   });
+  const inbox = new EventEmitter();
+  transport.start({
+    onConnected(peer, lane) {
+      if (lane === 'control') transport.send(peer, lane, Buffer.from(`hello from member ${id}`));
+    },
+    onFrame: (_from, _lane, frame) => inbox.emit('text', Buffer.from(frame).toString()),
+    onDisconnected: () => undefined,
+    onPeerDead: () => undefined,
+    onSnapshot: () => Promise.reject(new Error('this example takes no snapshots')),
+  });
+
+  // The transport takes its connections from your HTTP server.
   const server = createServer((_request, response) => response.writeHead(404).end());
   server.on('upgrade', (request, socket, head) => {
     if (!transport.handleUpgrade(request, socket, head)) socket.destroy();
   });
-  await once(server.listen(port, '127.0.0.1'), 'listening');
-  greetings.once('done', () => transport.stop().then(() => server.close()));
-  transport.start({
-    onConnected: (peer, lane) => void transport.send(peer, lane, Buffer.from(`hello on ${lane}`)),
-    onFrame: (from, lane, frame) => {
-      console.log(`${memberId} received from ${from}: ${Buffer.from(frame)} (${lane})`);
-      if (--missing === 0) greetings.emit('done');
-    },
-    onDisconnected: (peer, lane, cause) => console.log(`${memberId} lost ${lane} of ${peer}: ${cause}`),
-    onPeerDead: (peer) => console.log(`the process of ${peer} is gone`),
-    onSnapshot: async () => Promise.reject(new Error('not today')),
-  });
-  transport.setPeers([{ id: otherId, urls: [`http://127.0.0.1:${otherPort}`] }]);
-  return transport;
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { transport, server, url, greeting: once(inbox, 'text') };
 }
 
-await member(1, 23801, 2, 23802);
-await member(2, 23802, 1, 23801);
+const one = await startMember(1, 2);
+const two = await startMember(2, 1);
+one.transport.setPeers([{ id: 2, urls: [two.url] }]);
+two.transport.setPeers([{ id: 1, urls: [one.url] }]);
+
+console.log(`member 1 received "${await one.greeting}"`);
+console.log(`member 2 received "${await two.greeting}"`);
+
+for (const { transport, server } of [one, two]) {
+  await transport.stop();
+  server.close();
+}

@@ -5,10 +5,10 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 
+const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 const example = fileURLToPath(new URL('../examples/two-members.ts', import.meta.url));
 
 test('the README shows the example as it is', () => {
-  const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
   const block = /```ts\n([\s\S]*?)```/.exec(readme)?.[1];
   expect(block).toBe(readFileSync(example, 'utf8'));
 });
@@ -24,10 +24,5 @@ test('the example of the README does what the README says', async () => {
     printed += chunk.toString();
   });
   expect(await once(child, 'close')).toEqual([0, null]);
-  expect(printed.split('\n').slice(0, 4).sort()).toEqual([
-    '1 received from 2: hello on bulk (bulk)',
-    '1 received from 2: hello on control (control)',
-    '2 received from 1: hello on bulk (bulk)',
-    '2 received from 1: hello on control (control)',
-  ]);
+  expect(readme).toContain(`\`\`\`text\n${printed.trimEnd()}\n\`\`\``);
 });

@@ -5,19 +5,26 @@ import { promisify } from 'node:util';
 import { EntryType } from '@understudy/raft-core';
 import { WalLevel } from '@understudy/wal-level';
 
+// A new log records which member of which cluster it belongs to.
 const directory = await mkdtemp(join(tmpdir(), 'log-'));
-const identity = { memberId: 0x5eed, clusterId: 0xc0ffee };
-const log = await WalLevel.open({ directory }, { identity });
+const log = await WalLevel.open({ directory }, { identity: { memberId: 1, clusterId: 1 } });
 
-const data = new TextEncoder().encode('to be, or not to be');
-const entries = [{ term: 1, index: 1, type: EntryType.Normal, data }];
-const hardState = { term: 1, vote: identity.memberId, commit: 0 };
-await promisify(log.append).call(log, { entries, hardState, snapshot: null, mustSync: true });
-await promisify(log.close).call(log);
+// Append an entry, together with the member's term and vote. The callback runs when they are on disk.
+const append = promisify(log.append.bind(log));
+await append({
+  entries: [{ term: 1, index: 1, type: EntryType.Normal, data: Buffer.from('hello') }],
+  hardState: { term: 1, vote: 1, commit: 0 },
+  snapshot: null,
+  mustSync: true,
+});
+await promisify(log.close.bind(log))();
 
-const again = await WalLevel.open({ directory });
-const found = again.entries(again.firstIndex(), again.lastIndex() + 1, 1024 * 1024);
-await promisify(again.close).call(again);
-if (typeof found === 'string') throw new Error(found);
-console.log(`boot ${again.bootCount}: ${new TextDecoder().decode(found[0]?.data)}`); // boot 2: to be, or not to be
+// Open the log again, as after a restart. This verifies every record.
+const reopened = await WalLevel.open({ directory });
+const maxBytes = 1024;
+const entries = reopened.entries(reopened.firstIndex(), reopened.lastIndex() + 1, maxBytes);
+if (typeof entries === 'string') throw new Error(`the entries are ${entries}`);
+for (const { index, term, data } of entries) console.log(`entry ${index} of term ${term}: ${Buffer.from(data)}`);
+
+await promisify(reopened.close.bind(reopened))();
 await rm(directory, { recursive: true });
