@@ -6,7 +6,7 @@
 
 import { ConfigError } from '@understudy/data-dir';
 import { refuseRunningRestore } from '@understudy/data-dir/internal';
-import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
+import { type ParsedCommandLine, parseOwnCommandLine } from './config/command-line.js';
 import { resolveFlags } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
 import { discoverOwnHost } from './config/discovered-hosts.js';
@@ -30,7 +30,7 @@ export interface Launcher {
 }
 
 async function serve(launcher: Launcher): Promise<number> {
-  const parsed = parseCommandLine(process.argv.slice(2), process.env, VERSION_TEXT);
+  const parsed = parseOwnCommandLine(process.argv.slice(2), process.env, VERSION_TEXT);
   if (parsed.kind === 'done') return parsed.exitCode;
   return run(parsed, launcher).catch((error: unknown) => {
     throw error instanceof ConfigError ? namingVariables(error, parsed.etcdVariables) : error;

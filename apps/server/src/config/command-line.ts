@@ -11,28 +11,7 @@ import { commanderOptionOf, type FlagValue } from './flags/flag.js';
 import { FLAG_GROUPS } from './flags/flag-groups.js';
 import { FLAGS, ownNameOf } from './flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag, refusalOf, throwIfRefused } from './flags/other-etcd-flags.js';
-
-const INDENT = ' '.repeat(6);
-
-const INTRODUCTION = `Examples:
-  understudy                          # a cluster of one, at localhost:2379
-  understudy --config-file=n1.yaml    # flags from a file
-  understudy --name=n2 --join=http://localhost:2379 \\
-    --listen-client-urls=http://localhost:22379 \\
-    --listen-peer-urls=http://localhost:22380    # a standby for the first
-
-A replicated key-value store that speaks the etcd v3 API. To manage a running cluster, use understudyctl.`;
-
-/** `--help` shows each flag above its description, wrapped to the terminal. */
-const HELP_LAYOUT: HelpConfiguration = {
-  // Commander would append the preset of each boolean flag, which reads like a second default.
-  optionDescription: ({ description }) => description,
-  // The longest flag leaves no space for a second column.
-  formatItem: (term, _termWidth, description, helper) => {
-    const wrapped = helper.boxWrap(description, (helper.helpWidth ?? 80) - INDENT.length);
-    return `  ${term}\n${wrapped.replace(/^/gm, INDENT)}`;
-  },
-};
+import { FULL_HELP, INTRODUCTION, SHORT_HELP } from './help.js';
 
 /** The values by flag name, with `experimental-` in front or without it; undefined if a flag was not set. */
 export interface ParsedFlags {
@@ -58,7 +37,15 @@ export type ParsedCommandLine =
 
 /** Parses argv without node and script. Help and version are printed by commander; bad flags throw ConfigError. */
 export function parseCommandLine(argv: readonly string[], env: Environment, version: string): ParsedCommandLine {
-  const given = parseArguments(argv, version);
+  return withOtherSources(parseArguments(argv, version, FULL_HELP), env);
+}
+
+/** For the program `understudy`, whose `--help` is the short form. */
+export function parseOwnCommandLine(argv: readonly string[], env: Environment, version: string): ParsedCommandLine {
+  return withOtherSources(parseArguments(argv, version, argv[0] === 'help' ? FULL_HELP : SHORT_HELP), env);
+}
+
+function withOtherSources(given: Map<string, FlagValue> | null, env: Environment): ParsedCommandLine {
   if (given === null) return { kind: 'done', exitCode: 0 };
   const { unknown, fromEtcd, ignored } = addFromEnvironment(env, given);
   const file = given.get('config-file');
@@ -84,10 +71,14 @@ export function parseCommandLine(argv: readonly string[], env: Environment, vers
 }
 
 /** The values by flag name, also empty ones; null if help or version was asked for. */
-function parseArguments(argv: readonly string[], version: string): Map<string, FlagValue> | null {
+function parseArguments(
+  argv: readonly string[],
+  version: string,
+  help: HelpConfiguration,
+): Map<string, FlagValue> | null {
   const command = new Command('understudy')
     .description(INTRODUCTION)
-    .configureHelp(HELP_LAYOUT)
+    .configureHelp(help)
     .usage('[start] [flags] | help | version')
     .version(version, '-v, --version')
     .helpOption('-h, --help')
