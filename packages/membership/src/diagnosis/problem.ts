@@ -121,7 +121,7 @@ const KINDS = {
   'zone-majority': [
     'warning',
     'The loss of one zone would stop the cluster',
-    'Run machines that can vote in three zones.',
+    'Use an odd number of voters, and keep a machine that can vote in each of three zones.',
   ],
   'backup-failing': [
     'warning',
