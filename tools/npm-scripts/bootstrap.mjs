@@ -45,7 +45,7 @@ const COMMANDS = {
   format: { bin: 'biome', args: ['format', '--write', '.'] },
   typecheck: { bin: 'tsc', args: ['--build'] },
   knip: { bin: 'knip', args: [] },
-  'generate:flags': { bin: 'tsx', args: ['--conditions=@understudy/source', 'apps/server/scripts/generate.ts'] },
+  generate: { bin: 'tsx', args: ['--conditions=@understudy/source', 'apps/server/scripts/generate.ts'] },
   api: { build: 'build', bin: 'tsx', args: ['tools/repo-checks/api.ts'] },
   'check:publish': { build: 'build', bin: 'tsx', args: ['tools/repo-checks/publish.ts'] },
 };

@@ -1,5 +1,5 @@
 // Causes each condition on a running server, and compares its calls, probes and status with the row of the table.
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import {
   AlarmType,
@@ -18,7 +18,6 @@ import {
 import { CONDITIONS, type Condition, type ConditionCode, listConditions } from '@understudy/protocol/internal';
 import { waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { conditionsTable } from '../scripts/conditions-table.js';
 import { systemEnvironment as environment } from '../src/environment.js';
 import { localProblems } from '../src/member/health/problems.js';
 import type { Member } from '../src/member/member.js';
@@ -239,8 +238,4 @@ it('a stream that is open already renews no lease while writes are withheld', as
   stream.onMessage({ id: 1n });
   await waitUntil('the stream ends', () => sink.end.mock.calls.length > 0);
   expect(sink.send).toHaveBeenCalledOnce();
-});
-
-it('the manual has the current table', async () => {
-  expect(await readFile(new URL('../../../docs/monitoring.md', import.meta.url), 'utf8')).toContain(conditionsTable());
 });

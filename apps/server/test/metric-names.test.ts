@@ -1,49 +1,56 @@
-/**
- * The names of /metrics, on which dashboards and alerts depend. METRICS.md lists them, and gives a reason for each
- * metric of etcd 3.4 and 3.7 that is missing here.
- */
+/** The names of /metrics, on which dashboards and alerts that were made for etcd depend. */
 import { readFile } from 'node:fs/promises';
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
+import { absentMetrics } from './absent-metrics.js';
 import { startLoneServer } from './lone-server.js';
 
-const METRICS = new URL('../METRICS.md', import.meta.url);
+/** What the rules and the dashboard in `contrib/mixin` of etcd's repository read. */
+const READ_BY_MIXIN = [
+  'etcd_server_has_leader',
+  'etcd_server_leader_changes_seen_total',
+  'etcd_server_proposals_failed_total',
+  'etcd_disk_wal_fsync_duration_seconds',
+  'etcd_disk_backend_commit_duration_seconds',
+  'etcd_network_peer_round_trip_time_seconds',
+  'etcd_network_peer_sent_failures_total',
+  'etcd_network_peer_sent_bytes_total',
+  'etcd_network_peer_received_bytes_total',
+  'etcd_mvcc_db_total_size_in_bytes',
+  'etcd_mvcc_db_total_size_in_use_in_bytes',
+  'etcd_server_quota_backend_bytes',
+  'grpc_server_started_total',
+  'grpc_server_handled_total',
+  'etcd_network_client_grpc_received_bytes_total',
+  'etcd_network_client_grpc_sent_bytes_total',
+  'grpc_server_handling_seconds',
+  'process_resident_memory_bytes',
+];
 
-async function sectionOf(heading: string): Promise<string> {
-  const text = await readFile(METRICS, 'utf8');
-  const section = text.split(/^## /m).find((part) => part.startsWith(heading));
-  if (section === undefined) throw new Error(`METRICS.md has no section "${heading}"`);
-  return section;
-}
+let text: string;
+let names: string[];
 
-/** The names in the first column of the table below a heading. */
-async function namesBelow(heading: string): Promise<string[]> {
-  return [...(await sectionOf(heading)).matchAll(/^\| `([a-z_]+)`/gm)].map(([, name]) => name as string);
-}
-
-it('a server has exactly the metrics that METRICS.md lists, and those of its process', async () => {
+beforeAll(async () => {
   const lone = await startLoneServer(['--metrics=extensive']);
   try {
-    const text = await (await fetch(`${lone.clientUrl}/metrics`)).text();
-    const names = [...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name as string);
-    const ours = names.filter((name) => !/^(process|nodejs)_/.test(name));
-    const listed = [...(await namesBelow("With etcd's names")), ...(await namesBelow('With names of our own'))];
-    // The gauges of backups are declared, and have no value until the cluster has backups.
-    const declared = (await namesBelow('With `--backup-url`')).filter((name) => !name.endsWith('_total'));
-    expect(ours.sort()).toEqual([...listed, ...declared].sort());
-    expect(text).not.toMatch(/^understudy_backup_/m);
-    expect(new Set(names).size).toBe(names.length);
-    const read = (await sectionOf('Dashboards')).matchAll(/`((?:etcd|grpc|process)_[a-z_]+)`/g);
-    expect([...read].map(([, name]) => name as string).filter((name) => !names.includes(name))).toEqual([]);
+    text = await (await fetch(`${lone.clientUrl}/metrics`)).text();
+    names = text.match(/(?<=^# TYPE )\S+/gm) ?? [];
   } finally {
     await lone.end();
   }
 });
 
-it('METRICS.md has every metric of etcd 3.4 and 3.7, as present here or with the reason why not', async () => {
-  const text = await readFile(new URL('./etcd-metric-names.txt', import.meta.url), 'utf8');
-  const etcd = text.split('\n').filter((name) => name !== '');
-  const known = [...(await namesBelow("With etcd's names")), ...(await namesBelow('Names of etcd that are not here'))];
-  expect(etcd.filter((name) => !known.includes(name))).toEqual([]);
-  const here = new Set(await namesBelow("With etcd's names"));
-  expect((await namesBelow('Names of etcd that are not here')).filter((name) => here.has(name))).toEqual([]);
+it("a server declares each metric once, and has those that etcd's dashboard reads", () => {
+  expect(new Set(names).size).toBe(names.length);
+  expect(READ_BY_MIXIN.filter((name) => !names.includes(name))).toEqual([]);
+});
+
+it('the metrics of backups have no value in a cluster without backups', () => {
+  expect(text).not.toMatch(/^understudy_backup_/m);
+});
+
+it('each metric of etcd 3.4 and 3.7 is either present, or the reference says why it is absent', async () => {
+  const etcd = (await readFile(new URL('./etcd-metric-names.txt', import.meta.url), 'utf8')).trim().split('\n');
+  const absent = await absentMetrics();
+  expect(etcd.filter((name) => !names.includes(name) && !absent.includes(name))).toEqual([]);
+  expect(absent.filter((name) => names.includes(name))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { Authority, type KeyPair, withChain } from '@understudy/testbed';
 
 export type Verdict = 'served' | 'refused';
 
-/** `ours` is given if this server differs on purpose; docs/compatibility.md has the reason. */
+/** `ours` is given if this server differs on purpose; docs/reference/compatibility.md has the reason. */
 export type CertificateRow = readonly [what: string, pair: () => KeyPair | null, etcd: Verdict, ours?: Verdict];
 
 export interface CertificateGroup {

@@ -21,7 +21,7 @@ const SIBLINGS = ['api', 'client', 'client/pkg', 'etcdctl', 'etcdutl', 'pkg', 's
 const PATIENCE = 6;
 const TEST_TIMEOUT = '10m';
 const CTL_BIN = fileURLToPath(new URL('../../../apps/ctl/bin/understudyctl.js', import.meta.url));
-/** The switches of docs/compatibility.md that bring etcd's way back. The log is JSON, though the tests use terminals. */
+/** The switches of docs/reference/compatibility.md that bring etcd's way back. The log is JSON, though the tests use terminals. */
 const SWITCHES = [
   'UNDERSTUDY_NEW_MEMBER=voter',
   'UNDERSTUDY_ON_REMOVAL=exit',

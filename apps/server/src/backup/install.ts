@@ -100,8 +100,10 @@ function backupMetrics(status: () => BackupStatus | null, failures: (() => numbe
     'How often the changes are to be uploaded.',
     ({ intervalMs }) => intervalMs / 1000,
   );
-  gauge('understudy_backup_failing', '1 while changes, full backups or their deletion fail.', ({ error }) =>
-    Number(error !== ''),
+  gauge(
+    'understudy_backup_failing',
+    '1 while uploads of changes, full backups or their deletion fail, on whichever member makes them.',
+    ({ error }) => Number(error !== ''),
   );
   if (failures !== null)
     scraped.counter('understudy_backup_failures_total', 'Failed attempts of this member.', failures);

@@ -1,4 +1,4 @@
-// Generated from flags/ by `npm run generate:flags`. Do not edit.
+// Generated from flags/ by `npm run generate`. Do not edit.
 
 /** The options that are copied to `Config` unchanged. `ServerOptions` documents them. */
 export interface FlagSettings {

@@ -1,4 +1,4 @@
-// Generated from flags/ by `npm run generate:flags`. Do not edit.
+// Generated from flags/ by `npm run generate`. Do not edit.
 import type { PolicySettings } from '@understudy/membership';
 
 /** The flags of the command, in camel case. The name of a time ends with its unit. */

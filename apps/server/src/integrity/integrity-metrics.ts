@@ -11,10 +11,14 @@ export function integrityRegistry(member: Member, { damageAtStart, states }: Rep
   scraped.gauge('understudy_state_corrupt', '1 while the state on disk has corruption that is not repaired.', () =>
     Number(member.isCorrupt),
   );
-  scraped.gauge('understudy_state_set_aside', 'Damaged states that are kept on disk.', () => states.damaged.length);
+  scraped.gauge(
+    'understudy_state_set_aside',
+    'Damaged states that are kept on disk until their replacement is verified.',
+    () => states.damaged.length,
+  );
   scraped.counter(
     'understudy_state_failed_checks_total',
-    'Checks that found corruption.',
+    'Checks that found corruption. A start with a damaged state counts as one.',
     () => failedAtStart + integrity.status().failedChecks,
   );
   scraped.counter(

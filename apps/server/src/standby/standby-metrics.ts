@@ -6,7 +6,10 @@ import { Registry } from 'prom-client';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';
 import { usualFigures } from '../telemetry/process-metrics.js';
 
-export function standbyMetrics(loop: StandbyLoop, certificates: Registry): ProbeSource['metrics'] {
+export function standbyMetrics(
+  loop: Pick<StandbyLoop, 'registered' | 'sinceSyncMs'>,
+  certificates: Registry,
+): ProbeSource['metrics'] {
   const lag = EventLoopLag.sampled();
   const figures = usualFigures(lag);
   figures.gauge('understudy_standby', 'Whether this process is a standby.', () => 1);

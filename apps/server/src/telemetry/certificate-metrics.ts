@@ -12,7 +12,7 @@ export function certificateRegistry(...ports: readonly Port[]): Registry {
   const scraped = new Scraped();
   scraped.gauges(
     'understudy_certificate_expiry_timestamp_seconds',
-    'When the certificate of that flag expires, in Unix time.',
+    'When the certificate in use expires, in Unix time, by "flag". In a CA file, the last one to expire counts.',
     ['flag'],
     () =>
       ports

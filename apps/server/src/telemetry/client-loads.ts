@@ -34,8 +34,15 @@ export class ClientLoads {
 
   constructor() {
     // By rank: /metrics needs no login, and each address would be a new time series.
-    this.#scraped.gauges('understudy_client_load', 'Mean calls in progress of the heaviest clients.', ['rank'], () =>
-      this.heaviest(performance.now()).map(({ busyUs, spanMs }, at) => [{ rank: `${at + 1}` }, busyUs / 1000 / spanMs]),
+    this.#scraped.gauges(
+      'understudy_client_load',
+      'Mean calls in progress of the five heaviest client connections, by "rank". "ctl status" names them.',
+      ['rank'],
+      () =>
+        this.heaviest(performance.now()).map(({ busyUs, spanMs }, at) => [
+          { rank: `${at + 1}` },
+          busyUs / 1000 / spanMs,
+        ]),
     );
   }
 

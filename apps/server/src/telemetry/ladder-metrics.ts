@@ -11,7 +11,7 @@ export class LadderMetrics {
     const registers = [this.registry];
     this.#actions = new Counter({
       name: 'understudy_ladder_actions_total',
-      help: 'Actions of the automation, by kind and outcome.',
+      help: 'Actions of the automation, by "action" and "outcome": done, dropped (the cluster had changed), refused or failed.',
       labelNames: ['action', 'outcome'],
       registers,
     });
@@ -33,11 +33,21 @@ export class LadderMetrics {
           if (of !== null) for (const [key, count] of read(of)) this.set({ [label]: key }, count);
         },
       });
-    counts('understudy_ladder_holds', 'What the leader does not do now, by reason.', 'reason', ({ holds }) => holds);
-    counts('understudy_ladder_alarms', 'Alarms of the automation, by kind.', 'alarm', ({ alarms }) => alarms);
+    counts(
+      'understudy_ladder_holds',
+      'On the leader, the actions that wait, by "reason".',
+      'reason',
+      ({ holds }) => holds,
+    );
+    counts(
+      'understudy_ladder_alarms',
+      'On the leader, the raised alarms of the automation, by "alarm".',
+      'alarm',
+      ({ alarms }) => alarms,
+    );
     new Gauge({
       name: 'understudy_ladder_slack',
-      help: 'Voters that answer less the quorum, on the leader.',
+      help: 'On the leader, the voters that answer minus the quorum; negative without a quorum.',
       labelNames: [],
       registers,
       collect() {

@@ -10,7 +10,7 @@ export type AppliedCounts = Pick<ApplyCounts, 'slow' | 'leasesGranted' | 'leases
 export class MemberMetrics {
   readonly #scraped = new Scraped();
   readonly registry = this.#scraped.registry;
-  readonly leaseTtl = this.#histogram('etcd_debugging_lease_ttl_total', 'TTLs of granted leases.', 1, 24);
+  readonly leaseTtl = this.#histogram('etcd_debugging_lease_ttl_total', 'TTLs of granted leases, in seconds.', 1, 24);
   readonly defragment = this.#histogram(
     'etcd_disk_backend_defrag_duration_seconds',
     'Duration of defragmentations.',
@@ -47,7 +47,7 @@ export class MemberMetrics {
     );
     this.#scraped.counter(
       'etcd_server_heartbeat_send_failures_total',
-      'Heartbeats sent late as the leader.',
+      'Heartbeats that the leader sent late, because its event loop was blocked.',
       () => counts.lateHeartbeats,
     );
     this.#scraped.counter('understudy_slow_calls_total', 'Slow calls, logged or not.', () => counts.slowCalls);

@@ -72,7 +72,7 @@ export class OperationTimings {
   readonly #applied = new ByOperation(
     new DurationHistogram({
       name: 'etcd_server_apply_duration_seconds',
-      help: 'Applying a command, by operation.',
+      help: 'Time to apply a command, by operation.',
       labelNames: ['version', 'op', 'success'],
       firstMs: 0.1,
       bounds: 20,
@@ -83,7 +83,7 @@ export class OperationTimings {
   readonly #ranges = new ByOperation(
     new DurationHistogram({
       name: 'etcd_server_range_duration_seconds',
-      help: 'Reading a range, once this member may.',
+      help: 'Time to read a range, without the wait for the leader.',
       labelNames: ['success'],
       firstMs: 0.1,
       bounds: 20,

@@ -16,14 +16,21 @@ export class ProbeCounts {
   readonly #checks = new Map<string, Check>();
 
   constructor() {
-    this.#scraped.gauges('etcd_server_healthcheck', 'Whether a check passed when it last ran.', LABELS, () =>
-      [...this.#checks.values()].map(({ labels, good }) => [labels, Number(good)] as const),
+    this.#scraped.gauges(
+      'etcd_server_healthcheck',
+      '1 if a check of /livez or /readyz passed when it last ran.',
+      LABELS,
+      () => [...this.#checks.values()].map(({ labels, good }) => [labels, Number(good)] as const),
     );
-    this.#scraped.counters('etcd_server_healthchecks_total', 'Checks made, by outcome.', [...LABELS, 'status'], () =>
-      [...this.#checks.values()].flatMap(({ labels, successes, failures }): Row[] => [
-        [{ ...labels, status: 'success' }, successes],
-        [{ ...labels, status: 'error' }, failures],
-      ]),
+    this.#scraped.counters(
+      'etcd_server_healthchecks_total',
+      'Checks of /livez and /readyz, by outcome.',
+      [...LABELS, 'status'],
+      () =>
+        [...this.#checks.values()].flatMap(({ labels, successes, failures }): Row[] => [
+          [{ ...labels, status: 'success' }, successes],
+          [{ ...labels, status: 'error' }, failures],
+        ]),
     );
   }
 

@@ -12,14 +12,18 @@ const NEVER_MS = 2 ** 31 - 1;
 export function processRegistry(lag: EventLoopLag): Registry {
   const scraped = usualFigures(lag);
   const { registry } = scraped;
-  scraped.quantiles('understudy_event_loop_lag_seconds', 'Event loop lag since the last scrape.', () => {
-    const { p50, p99, max } = lag.figures;
-    return [
-      [{ quantile: '0.5' }, p50],
-      [{ quantile: '0.99' }, p99],
-      [{ quantile: '1' }, max],
-    ];
-  });
+  scraped.quantiles(
+    'understudy_event_loop_lag_seconds',
+    'Event loop lag since the last scrape, at the quantiles 0.5, 0.99 and 1.',
+    () => {
+      const { p50, p99, max } = lag.figures;
+      return [
+        [{ quantile: '0.5' }, p50],
+        [{ quantile: '0.99' }, p99],
+        [{ quantile: '1' }, max],
+      ];
+    },
+  );
   // Only if the system has /proc.
   const files = (name: string, help: string, read: () => Promise<number>): void => {
     new Gauge({

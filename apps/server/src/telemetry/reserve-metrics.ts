@@ -17,19 +17,35 @@ const STANDBY_STATES = ['ready', 'unverified', 'barred', 'lost'] as const;
 export function reserveRegistry({ node, state, memory }: Source, leader: { view(): ClusterView }): Registry {
   const scraped = new Scraped();
   const onLeader = (rows: (cluster: ClusterView) => Row[]) => (): Row[] => (node.isLeader ? rows(leader.view()) : []);
-  scraped.gauges('understudy_ladder_members', 'Members by role, on the leader.', ['role'], onLeader(memberRows));
-  scraped.gauges('understudy_ladder_standbys', 'Standbys by state, on the leader.', ['state'], onLeader(standbyRows));
+  scraped.gauges(
+    'understudy_ladder_members',
+    'On the leader, the members by "role": voter, learner or reader.',
+    ['role'],
+    onLeader(memberRows),
+  );
+  scraped.gauges(
+    'understudy_ladder_standbys',
+    'On the leader, the standbys by "state": ready, unverified, barred (standby-only, drained or not eligible) or lost (not connected).',
+    ['state'],
+    onLeader(standbyRows),
+  );
   scraped.gauges(
     'understudy_ladder_failure_tolerance',
-    'Failures of voters that the cluster survives, on the leader.',
+    'On the leader, how many failures of voters the cluster survives, given the links between them.',
     [],
     onLeader((view) => [[{}, failureTolerance(view)]]),
   );
-  scraped.gauges('understudy_state_memory_bytes', 'Memory that the state is counted with.', ['area'], () =>
-    memoryRows(state.mvcc.memory()),
+  scraped.gauges(
+    'understudy_state_memory_bytes',
+    'Memory that is counted for the state, by "area": heap or total.',
+    ['area'],
+    () => memoryRows(state.mvcc.memory()),
   );
-  scraped.gauges('understudy_state_memory_limit_bytes', 'Memory that this member has for the state.', ['area'], () =>
-    memoryRows(memory.own),
+  scraped.gauges(
+    'understudy_state_memory_limit_bytes',
+    'Memory that this member has for the state, by "area". Beyond it, writes are refused.',
+    ['area'],
+    () => memoryRows(memory.own),
   );
   return scraped.registry;
 }

@@ -106,7 +106,7 @@ export class RpcCounts {
 function handlingSeconds(registry: Registry): DurationHistogram {
   return new DurationHistogram({
     name: 'grpc_server_handling_seconds',
-    help: 'From the arrival of a call to its end.',
+    help: 'From the arrival of a call to its end; only with --metrics=extensive.',
     labelNames: LABELS,
     firstMs: 5,
     bounds: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000],

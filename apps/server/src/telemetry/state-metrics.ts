@@ -60,12 +60,28 @@ const GAUGES: readonly Value[] = [
     '1 while a snapshot is installed.',
     (from) => Number(from.installing),
   ],
-  ['etcd_mvcc_db_total_size_in_bytes', 'Size of the state: on disk, or in use if more.', (from) => from.totalBytes],
-  ['etcd_mvcc_db_total_size_in_use_in_bytes', 'Size of its records.', (from) => from.recordBytes],
-  ['etcd_mvcc_db_open_read_transactions', 'Long reads under way.', (from) => from.openReads],
+  [
+    'etcd_mvcc_db_total_size_in_bytes',
+    'Size of the files of the state, or the size in use if that is larger.',
+    (from) => from.totalBytes,
+  ],
+  [
+    'etcd_mvcc_db_total_size_in_use_in_bytes',
+    'Size of all records before compression; the quota limits this.',
+    (from) => from.recordBytes,
+  ],
+  ['etcd_mvcc_db_open_read_transactions', 'Long reads under way; compaction waits for them.', (from) => from.openReads],
   ['etcd_debugging_mvcc_db_total_size_in_bytes', 'As etcd_mvcc_db_total_size_in_bytes.', (from) => from.totalBytes],
-  ['etcd_debugging_mvcc_total_put_size_in_bytes', 'Keys and values of all puts.', (from) => from.putBytes],
-  ['etcd_debugging_mvcc_slow_watcher_total', 'Watchers that read history.', (from) => from.watchersBehind],
+  [
+    'etcd_debugging_mvcc_total_put_size_in_bytes',
+    'Keys and values of all puts since the start.',
+    (from) => from.putBytes,
+  ],
+  [
+    'etcd_debugging_mvcc_slow_watcher_total',
+    'Watchers that read history, or whose client reads nothing.',
+    (from) => from.watchersBehind,
+  ],
   ['etcd_debugging_mvcc_keys_total', 'Live keys.', (from) => from.keys],
   ['etcd_debugging_mvcc_watcher_total', 'Watchers.', (from) => from.watchers],
   ['etcd_debugging_mvcc_current_revision', 'The revision.', (from) => from.revision],
@@ -99,18 +115,22 @@ export function stateRegistry(source: () => MetricsSource): Registry {
     scraped.gauges(name, help, names, () => [[labels(), 1]]);
   one(
     'etcd_server_version',
-    'Versions; always 1.',
+    'Always 1; server_version has the version of the API, and understudy_version that of the server.',
     () => ({ server_version: ETCD_API_VERSION, understudy_version: SERVER_VERSION }),
     ['server_version', 'understudy_version'],
   );
   one(
     'etcd_cluster_version',
-    'Version of the API that the cluster speaks; always 1.',
+    'Always 1; cluster_version has the version of the API that the cluster supports.',
     () => ({ cluster_version: source().clusterVersion }),
     ['cluster_version'],
   );
-  one('etcd_server_id', 'The member id; always 1.', () => ({ server_id: source().memberId }), ['server_id']);
-  one('understudy_cluster_id', 'The cluster id; always 1.', () => ({ cluster_id: source().clusterId }), ['cluster_id']);
+  one('etcd_server_id', 'Always 1; server_id has the member id.', () => ({ server_id: source().memberId }), [
+    'server_id',
+  ]);
+  one('understudy_cluster_id', 'Always 1; cluster_id has the cluster id.', () => ({ cluster_id: source().clusterId }), [
+    'cluster_id',
+  ]);
   scraped.gauges(
     'etcd_debugging_server_alarms',
     'Alarms that are raised, by member; always 1.',

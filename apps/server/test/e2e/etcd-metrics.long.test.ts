@@ -1,11 +1,7 @@
-/**
- * Three members of a real etcd 3.7 and three of this server, with the same requests: each metric of etcd is here with its type
- * and its labels, or METRICS.md says why it is not. What no request causes, such as a snapshot to a peer, has no labels to compare.
- */
-import { readFile } from 'node:fs/promises';
 import { delimiter } from 'node:path';
 import { etcdTools, lacks, type ServerKind, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { absentMetrics } from '../absent-metrics.js';
 import { base64, jsonCall } from '../json-call.js';
 
 interface Metric {
@@ -74,18 +70,12 @@ async function metricsOf(kind: ServerKind): Promise<Map<string, Metric>> {
   return metrics;
 }
 
-async function leftOut(): Promise<Set<string>> {
-  const text = await readFile(new URL('../../METRICS.md', import.meta.url), 'utf8');
-  const section = text.split('## Names of etcd that are not here')[1] ?? '';
-  return new Set([...section.matchAll(/^\| `([a-z_]+)`/gm)].map(([, name]) => name as string));
-}
-
 describe.skipIf(lacks('go'))('beside etcd 3.7', () => {
   it('each metric is here with its type and labels, or is left out for a reason', { timeout: 900_000 }, async () => {
     vi.stubEnv('PATH', `${await etcdTools()}${delimiter}${process.env['PATH']}`);
     const theirs = await metricsOf('etcd');
     const ours = await metricsOf('understudy');
-    const absent = await leftOut();
+    const absent = new Set(await absentMetrics());
     const differences: string[] = [];
     for (const [name, { type, labels }] of theirs) {
       if (OF_GO.test(name) || absent.has(name)) continue;

@@ -3,6 +3,6 @@
 export { type SizingCommand, sizeAfter } from '../commands/size-change.js';
 export { hasNamesake, memberArgument } from '../diagnosis/member-argument.js';
 export { lostProblem, sizeProblems, unstartedProblem } from '../diagnosis/waiting.js';
-export { definedSettings, faultOfPolicy, type SparePolicy } from '../policy/policy.js';
+export { definedSettings, faultOfPolicy, POLICY_RANGES, type SparePolicy } from '../policy/policy.js';
 export { isStarting } from '../rules/down-time.js';
 export { paceOf, staysSlow } from '../rules/pace.js';

@@ -91,6 +91,20 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const MONTH_MS = 30 * 24 * HOUR_MS;
 
+/** The minimum and maximum of each number that has a fixed range. */
+export const POLICY_RANGES = {
+  activeSize: [1, 9],
+  stabilizationTimeMs: [0, HOUR_MS],
+  maxLearners: [1, 64],
+  maxReaders: [0, 64],
+  failoverAfterMs: [100, HOUR_MS],
+  removeDelayMs: [SECOND_MS, MONTH_MS],
+  learnerStallMs: [SECOND_MS, MONTH_MS],
+  maxAutoRemovals: [0, 9],
+  removalWindowMs: [SECOND_MS, MONTH_MS],
+  standbySyncIntervalMs: [100, HOUR_MS],
+} as const;
+
 /** Fills in defaults and checks ranges and relations. */
 export function resolvePolicy(given: PolicySettings = {}, basis: PolicyBasis = DEFAULT_POLICY_BASIS): PolicyResult {
   const policy: Policy = {
@@ -126,31 +140,28 @@ function refuseBasis(basis: PolicyBasis): PolicyResult | undefined {
 }
 
 function refuseField(policy: Policy, basis: PolicyBasis): PolicyResult | undefined {
-  const number = (field: NumberField, min: number, max: number): PolicyResult | undefined =>
-    refuseNumber(field, policy[field], min, max);
+  const number = (field: keyof typeof POLICY_RANGES): PolicyResult | undefined => {
+    const [min, max] = POLICY_RANGES[field];
+    return refuseNumber(field, policy[field], min, max);
+  };
   return (
-    (policy.activeSize === 'auto' ? undefined : refuseNumber('activeSize', policy.activeSize, 1, 9)) ??
+    (policy.activeSize === 'auto' ? undefined : number('activeSize')) ??
     refuseTriggers(policy.autoPromote) ??
     refuseFlag('paused', policy.paused) ??
-    number('stabilizationTimeMs', 0, HOUR_MS) ??
-    number('promoteMaxLag', 1, basis.catchUpEntries) ??
-    number('maxLearners', 1, 64) ??
-    number('maxReaders', 0, 64) ??
-    number('failoverAfterMs', 100, HOUR_MS) ??
-    number('removeDelayMs', SECOND_MS, MONTH_MS) ??
-    number('learnerStallMs', SECOND_MS, MONTH_MS) ??
-    number('maxAutoRemovals', 0, 9) ??
-    number('removalWindowMs', SECOND_MS, MONTH_MS) ??
-    number('standbySyncIntervalMs', 100, HOUR_MS) ??
+    number('stabilizationTimeMs') ??
+    refuseNumber('promoteMaxLag', policy.promoteMaxLag, 1, basis.catchUpEntries) ??
+    number('maxLearners') ??
+    number('maxReaders') ??
+    number('failoverAfterMs') ??
+    number('removeDelayMs') ??
+    number('learnerStallMs') ??
+    number('maxAutoRemovals') ??
+    number('removalWindowMs') ??
+    number('standbySyncIntervalMs') ??
     refuseFlag('warmReserve', policy.warmReserve) ??
     refuseSpread(policy.spreadBy)
   );
 }
-
-type NumberField = Exclude<
-  keyof Policy,
-  'activeSize' | 'activeSizeBy' | 'autoPromote' | 'paused' | 'warmReserve' | 'spreadBy'
->;
 
 /** Checks fields against each other; the error names the field to change. */
 function refuseRelation(policy: Policy): PolicyResult | undefined {

@@ -1,6 +1,6 @@
 /**
  * The conditions that keep a machine from serving: what each blocks, which probes it fails, and how the status shows it.
- * The server's dispatcher and probes, the headline of the status, and the table in docs/monitoring.md all read this.
+ * The server's dispatcher and probes, the headline of the status, and docs/reference/probes.md all read this.
  */
 
 /** Calls that the dispatcher refuses. The server's `dispatch/gates.ts` has the methods of each. */
@@ -69,7 +69,7 @@ export const CONDITIONS = {
     probes: ['reader'],
   },
   'state-lost': {
-    meaning: 'its whole state is being replaced',
+    meaning: "the member's whole state is being replaced",
     gate: 'execution',
     blocks: 'calls that need the state',
     check: 'data_corruption',
@@ -77,38 +77,38 @@ export const CONDITIONS = {
     problems: ['repairing', 'repair-blocked'],
   },
   'state-corrupt': {
-    meaning: 'corruption stops it from applying entries, or it lacks records while a peer is healthy',
+    meaning: 'corruption stops the member from applying entries, or it lacks records while a peer is healthy',
     check: 'data_corruption',
     probes: ['health', 'grpc', 'reader'],
     problems: ['repairing', 'repair-blocked'],
   },
   'no-leader': {
-    meaning: 'it knows no leader, which also causes `no-quorum`',
+    meaning: 'the member knows no leader, which also causes `no-quorum`',
     blocks: 'writes and linearizable reads',
     check: 'linearizable_read',
     probes: ['health', 'grpc'],
   },
   learner: {
-    meaning: 'it is a reader, or a learner that an operator added',
+    meaning: 'the member is a reader, or a learner that an operator added',
     gate: 'arrival',
     blocks: 'calls for voters',
     check: 'non_learner',
     probes: ['health', 'grpc'],
   },
   'disk-stalled': {
-    meaning: 'a write to its disk hangs',
+    meaning: 'a write to the disk hangs',
     check: 'disk_writable',
     probes: ['health', 'grpc'],
     problems: ['disk-stalled'],
   },
   'disk-failed': {
-    meaning: 'a write to its disk has failed',
+    meaning: 'a write to the disk has failed',
     check: 'disk_writable',
     probes: ['health', 'grpc'],
     problems: ['disk-failed'],
   },
   'disk-full': {
-    meaning: 'its disk is full',
+    meaning: 'the disk is full',
     blocks: 'writes that need space',
     check: 'disk_writable',
     probes: ['health', 'serializable', 'grpc'],
@@ -146,7 +146,7 @@ export const CONDITIONS = {
     probes: ['reader'],
   },
   'second-leader': {
-    meaning: 'the flags of this only voter name a copy of it that leads more voters',
+    meaning: 'the member is the only voter, and its flags name a copy of it that leads more voters',
     gate: 'execution',
     blocks: 'data calls that need the leader',
     check: 'linearizable_read',

@@ -27,7 +27,7 @@ function tokenOf(claims: object, header: object = {}, key = keys.privateKey): st
   return `${body}.${sign('sha256', Buffer.from(body), { key, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`;
 }
 
-/** `ours` is given if this server differs on purpose; docs/compatibility.md has the reason. */
+/** `ours` is given if this server differs on purpose; docs/reference/compatibility.md has the reason. */
 const TABLE: readonly (readonly [what: string, token: string, etcd: string, ours?: string])[] = [
   ['with an end', tokenOf({ exp: NOW + 9 * HOUR }), SERVED],
   ['without an end', tokenOf({}), SERVED],

@@ -1,4 +1,4 @@
-/** A row of the flag table. Parsing, validation, defaults, help, types and docs/configuration.md are all derived from it. */
+/** A row of the flag table. Parsing, validation, defaults, help, types and the reference are all derived from it. */
 import { existsSync } from 'node:fs';
 import { ConfigError } from '@understudy/data-dir';
 import { formatDuration, parseLongDuration } from '@understudy/membership';

@@ -14,10 +14,15 @@ export class OwnTimings {
   constructor(opened: OpenMember) {
     this.#opened = opened;
     opened.node.on('tick', (lateMs) => this.#loopLag.observe(lateMs, performance.now()));
-    this.#scraped.gauges('understudy_disk_sync_seconds', 'Longest recent or running sync of the log.', [], () => {
-      const { syncUs } = this.read();
-      return syncUs === 0 ? [] : [[{}, syncUs / 1e6]];
-    });
+    this.#scraped.gauges(
+      'understudy_disk_sync_seconds',
+      'Longest sync of the log in the last 5 to 10 seconds, a running one included. No value if there was none.',
+      [],
+      () => {
+        const { syncUs } = this.read();
+        return syncUs === 0 ? [] : [[{}, syncUs / 1e6]];
+      },
+    );
   }
 
   read(): Omit<MemberPerformance, 'clients'> {

@@ -1,0 +1,82 @@
+/** The generated part of docs/reference/problems.md. Codes, severities and remedies come from `membership`. */
+import { problemOf, rankProblems } from '@understudy/membership';
+import { blocks, code, paragraph, sentence } from './markdown.js';
+
+type Code = Parameters<typeof problemOf>[0];
+
+const FAULT = '[fault](ladder.md#member-faults)';
+
+/** A new problem does not compile until it is explained here. */
+const MEANINGS: Record<Code, string> = {
+  NOSPACE: 'The database is [out of space](../troubleshooting.md#out-of-space), and this alarm refuses writes.',
+  CORRUPT: 'The [data of the members differs](recovery.md#members-differ), and this alarm refuses writes.',
+  'repair-blocked': 'A member has corrupt data. The text says what its repair waits for.',
+  'other-cluster':
+    "A member's flags name a machine of [another cluster](recovery.md#separate-clusters). On Kubernetes, the code also means that a pod does not belong to the [recorded cluster](../../deploy/helm/understudy/README.md#the-cluster-record), or that two clusters share one StatefulSet.",
+  'voters-scaled-away': 'The quorum needs pods beyond `replicas`. The text says how many replicas to scale to.',
+  'second-leader': "A cluster's only voter and [a copy of it](../../packages/cluster/DESIGN.md#identity) both lead.",
+  'backup-missing':
+    'The backup location has none of the backups that the cluster [remembers](backup.md#backup-failures).',
+  'cutover-interrupted':
+    'A migration has stopped writes to etcd, but has not opened this cluster. No `ctl migrate cutover` is running.',
+  repairing: 'A member is repairing corrupt data from its peers.',
+  unreachable: 'A member does not answer.',
+  slow: 'A voter is [more than an election timeout behind](ladder.md#slow-members).',
+  'disk-slow':
+    "A member's last sync took over 1 s, or its last two took over 500 ms each. The problem ends with a quick sync, or after 30 s without a sync.",
+  'data-lost': "A member's machine is back with an empty disk, and the leader has not removed the old member yet.",
+  'disk-stalled': `A member has a ${FAULT}: a write to its disk hangs.`,
+  'disk-full': `A member has a ${FAULT}: its disk is full.`,
+  'disk-failed': `A member has a ${FAULT}: its disk refuses writes.`,
+  'not-acknowledging': `A voter has a ${FAULT}: it answers heartbeats, but acknowledges no log entries in time.`,
+  'vote-lost': `A member has a ${FAULT}: it may have forgotten a vote, so it never votes again.`,
+  'standbys-unreachable': 'Standbys that are not drained have been out of contact for 5 s.',
+  'quota-nearly-full': "Over 80% of the leader's [quota](sizing.md#quota) is in use.",
+  recovering: 'A member is fetching log entries that it has lost. It counts in no quorum until it has them.',
+  flapping: 'The leader raises this alarm if a member keeps becoming unreachable.',
+  'no-replacement':
+    'The leader raises this alarm if a voter is down for `failoverAfter`, and no machine can take its place.',
+  stalled:
+    'The leader raises this alarm if a learner or reader makes no progress for `learnerStall`, or if a voter is `not-acknowledging`.',
+  'never-started':
+    'The leader raises this alarm if a new member has not started within `learnerStall`. The text has the error of the connection.',
+  'cannot-write': "The leader raises this alarm if a member's disk hangs, fails or is full.",
+  'address-changed':
+    'A member has a [new address](ladder.md#change-a-members-address), and needs a leader to record it.',
+  unfit: 'A machine fails an [eligibility check](ladder.md#eligibility-checks), so it cannot become a voter.',
+  'limits-cluster':
+    'A machine can vote, but would limit the cluster. It is [smaller than a voter](ladder.md#smaller-machines), has other timing flags, or would stop compaction if it led.',
+  'low-memory': 'The data has outgrown the [memory](sizing.md#memory) of a learner or reader.',
+  'link-down': 'Two voters reach the leader, but not each other.',
+  'under-size': 'The cluster is degraded, because it has fewer voters than `activeSize`.',
+  'zone-majority': 'There are machines in three zones, but the loss of one zone would stop writes.',
+  'needs-approval': 'A standby lacks the cluster secret, or waits for `ctl standby approve`.',
+  'backup-failing': 'The last attempt at a backup failed.',
+  'backup-late': 'The last good backup is older than six times `--backup-interval`.',
+  'backup-unconfigured': 'The cluster has made backups, but no running member has `--backup-url`.',
+  'migration-pending':
+    'The cluster refuses clients until a [migration from etcd](../move-from-etcd.md) ends, but no `ctl migrate` is running.',
+  'auth-pending': 'The leader refuses clients until authentication is enabled.',
+  withheld: 'An embedded server refuses writes until it has ruled out a second cluster.',
+  other: 'A member that runs an earlier release has sent a text without a code.',
+  'awaiting-start': 'A member that you added has not started yet. After `learnerStall`, this becomes `never-started`.',
+  'waits-for-size':
+    'A member was added to vote, but [`activeSize`](ladder.md#the-number-of-voters) was set and leaves no place for it.',
+  'standbys-unused': '`activeSize` is too small to survive a failure, although enough eligible standbys are waiting.',
+  'status-incomplete': "`ctl status` could not get the members' reports or the status of backups.",
+  'data-set-aside':
+    'A machine keeps [data that the cluster may lack](recovery.md#use-data-that-was-set-aside). The text names the folders and their size.',
+  'version-pending': 'The [cluster version](../upgrade.md) has not been raised yet.',
+};
+
+export function problems(): string {
+  const ranked = rankProblems((Object.keys(MEANINGS) as Code[]).sort().map((name) => problemOf(name, null)));
+  return blocks(
+    ...ranked.flatMap(({ code: name, severity, remedy }, at) => [
+      severity === ranked[at - 1]?.severity ? '' : `## Severity ${code(severity)}`,
+      `### ${code(name)}`,
+      paragraph(MEANINGS[name as Code]),
+      paragraph(remedy && sentence(remedy)),
+    ]),
+  );
+}
