@@ -1,7 +1,8 @@
 // Runs the commands of the manual's pages on upgrades and recovery, on machines with a network of their own.
-import { lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
-import { expect, it } from 'vitest';
-import { describeManual, Operator, read, START_VOTERS, threeVoters } from './manual.js';
+import { existsSync } from 'node:fs';
+import { type Block, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
+import { describe, expect, it } from 'vitest';
+import { blocksOf, describeManual, Operator, read, START_VOTERS, threeVoters } from './manual.js';
 
 /** Up to `count` values of 1 MB that do not compress. Ends with the first put that fails. */
 const putLarge = (prefix: string, count: number): string => `
@@ -9,6 +10,95 @@ const putLarge = (prefix: string, count: number): string => `
     printf '{"key": "%s", "value": "%s"}' $(printf ${prefix}$i | base64) $(head -c 1000000 /dev/urandom | base64 -w 0) |
       curl -s --fail-with-body -d @- http://127.0.0.1:2379/v3/kv/put
   done`;
+
+const VOTERS = [1, 2, 3];
+/** The manual's backup volume is mounted below this. */
+const BACKUPS = '/var/backups';
+
+/** A cluster of the manual, and what the pages tell its operator to change in their commands. */
+interface Setup {
+  readonly name: string;
+  readonly isSkipped: boolean;
+  /** The usual command of a voter. */
+  readonly start: string;
+  create(): Promise<Operator>;
+  adapt(commands: string): string;
+}
+
+const PLAIN: Setup = {
+  name: 'without TLS',
+  isSkipped: false,
+  start: START_VOTERS,
+  create: () => threeVoters(4),
+  adapt: (commands) => commands,
+};
+
+const [CERTIFICATES = '', START_WITH_TLS = '', USERS = ''] = blocksOf('security.md').map(({ commands }) => commands);
+const TLS_FLAGS = START_WITH_TLS.slice(START_WITH_TLS.indexOf('--cert-file'));
+const SECURE: Setup = {
+  name: 'with TLS and authentication',
+  isSkipped: lacks('openssl'),
+  start: START_WITH_TLS,
+  async create() {
+    const operator = await Operator.of(5);
+    for (const commands of [CERTIFICATES, START_WITH_TLS, USERS]) await operator.follow(commands);
+    await operator.run(1, 'for n in 2 3 4; do scp root.password 10.0.0.$n:; done');
+    await operator.run(1, this.adapt('ctl put hello world'));
+    return operator;
+  },
+  adapt: (commands) =>
+    commands
+      .replace(/^ctl /m, 'export UNDERSTUDYCTL_CACERT=ca.crt UNDERSTUDYCTL_USER=root:$(cat root.password)\n$&')
+      .replace(/http(?=:\/\/[^:]+:(2379|2380))/g, 'https')
+      .replace(/(--join \S+)\n/, (_, join) => `${join} ${TLS_FLAGS}`),
+};
+
+/** Like `read`, with the commands for that setup. */
+function readFor(setup: Setup, page: string, heading: string): () => Block {
+  const next = read(page, heading);
+  return () => {
+    const block = next();
+    return { ...block, commands: setup.adapt(block.commands) };
+  };
+}
+
+const withFlags = (commands: string, flags: string): string => `${commands.trimEnd()} ${flags}`;
+
+/** Returns the flags that the servers have gained. */
+async function enableBackups(operator: Operator, setup: Setup): Promise<string> {
+  const mount = `mkdir -p ../volume/understudy; mount --bind ../volume ${BACKUPS}`;
+  for (const n of [...VOTERS, 4]) await operator.run(n, mount);
+  const next = read('backup.md', 'Enable backups');
+  await operator.follow(next());
+  const [, flags = ''] = next().commands.split('understudy ... ');
+  for (const n of VOTERS) {
+    await operator.server(n).stop();
+    await operator.follow(withFlags(setup.start, flags), { on: [n] });
+  }
+  await operator.sees(1, /last good/, setup.adapt('ctl backup status'));
+  return flags;
+}
+
+/** Afterwards no server runs, n2 has its old data, and n3 has none. */
+async function loseTwoVoters(operator: Operator): Promise<void> {
+  await Promise.all([2, 3].map((n) => operator.server(n).end('SIGKILL')));
+  await operator.run(3, 'rm -r n3.understudy');
+  await operator.server(1).stop();
+}
+
+async function startNewCluster(operator: Operator, setup: Setup, flags = ''): Promise<void> {
+  const next = readFor(setup, 'disasters.md', 'Start the new cluster');
+  await operator.follow(withFlags(setup.start, flags), { on: [1] });
+  await operator.follow(next());
+  await operator.follow(withFlags(next().commands, flags));
+  await operator.follow(next());
+  await expectRestoredKey(operator, setup);
+}
+
+async function expectRestoredKey(operator: Operator, { adapt }: Setup): Promise<void> {
+  await operator.sees(3, /^hello\nworld\n/, adapt('ctl get hello'));
+  expect((await operator.attempt(2, adapt('ctl get hello --rev 3'))).stderr).toContain('has been compacted');
+}
 
 describeManual('upgrades and recovery', () => {
   it.skipIf(lacksReleases())('upgrades from the last release, and rolls back', async () => {
@@ -35,37 +125,66 @@ describeManual('upgrades and recovery', () => {
     expect(JSON.parse(await operator.run(1, 'ctl get count/ --prefix -w json'))).toMatchObject({ count: 6 });
   });
 
-  it('backs up and restores', async () => {
-    const operator = await threeVoters();
-    const next = read('backup.md');
-    await operator.follow(next());
-    await operator.run(1, 'ctl put hello later');
-    await Promise.all([1, 2, 3].map((n) => operator.server(n).stop()));
-    await operator.run(3, 'rm -r n3.understudy');
+  for (const setup of [PLAIN, SECURE]) {
+    describe.skipIf(setup.isSkipped)(setup.name, () => {
+      it('recovers a lost quorum', async () => {
+        const operator = await setup.create();
+        await loseTwoVoters(operator);
 
-    await operator.follow(next());
-    await operator.follow(next());
+        const next = readFor(setup, 'disasters.md', 'Recover a lost quorum');
+        await operator.follow(next());
+        await operator.follow(next());
+        await startNewCluster(operator, setup);
+        await operator.server(1).end('SIGKILL');
+        await operator.sees(3, /^hello\nworld\n/, setup.adapt('ctl get hello'));
+      });
+
+      it.skipIf(!existsSync(BACKUPS))('backs up, runs a drill, and restores', async () => {
+        const operator = await setup.create();
+        const flags = await enableBackups(operator, setup);
+        const check = readFor(setup, 'backup.md', 'Check the backups');
+        // Any member may write the backups, and the restarts decide how many there are.
+        await operator.follow(check(), { varies: [/\bn\d\b/], repeat: true });
+        await operator.follow(check(), { varies: [/\| +\d+( to \d+)? (?=\|)/] });
+
+        const drill = read('backup.md', 'Run a restore drill');
+        const login = setup === SECURE ? '--user root:$(cat root.password)' : '';
+        await operator.run(1, 'scp backup.key 10.0.0.4:');
+        await operator.follow(drill());
+        const get = drill();
+        await operator.follow({ ...get, commands: withFlags(get.commands, login) });
+
+        await loseTwoVoters(operator);
+        const compare = `ctl recover n1.understudy --dry-run ${flags.match(/--backup-url \S+/)}`;
+        expect(await operator.run(1, compare)).toMatch(/^backups: (not|may be) newer/m);
+        await operator.follow(readFor(setup, 'disasters.md', 'Restore a backup')(), { varies: [/\d users/] });
+        await startNewCluster(operator, setup, flags);
+        await operator.sees(1, /(Finished.*\n){3}/, setup.adapt('ctl defrag --cluster --command-timeout 10m'));
+        await operator.sees(1, /has uploaded/, setup.adapt('ctl backup now'));
+      });
+
+      it('saves and restores a snapshot file', async () => {
+        const operator = await setup.create();
+        await operator.follow(readFor(setup, 'backup.md', 'Snapshot files')());
+        await operator.run(1, setup.adapt('ctl put hello later'));
+        await loseTwoVoters(operator);
+
+        await operator.follow(readFor(setup, 'disasters.md', 'Restore a snapshot file')());
+        await startNewCluster(operator, setup);
+      });
+    });
+  }
+
+  it('restores all voters at once', async () => {
+    const operator = await threeVoters();
+    await operator.run(1, 'ctl snapshot save backup.db; scp backup.db 10.0.0.2:; scp backup.db 10.0.0.3:');
+    await operator.run(1, 'ctl put hello later');
+    await loseTwoVoters(operator);
+
+    await operator.follow(read('reference/backup.md')());
     await operator.follow(START_VOTERS);
     await operator.sees(1, /3 of 3 voters answer/);
-    expect(await operator.run(3, 'ctl get hello')).toBe('hello\nworld\n');
-    expect((await operator.attempt(2, 'ctl get hello --rev 3')).stderr).toContain('has been compacted');
-  });
-
-  it('recovers from a lost quorum', async () => {
-    const operator = await threeVoters();
-    const next = read('troubleshooting.md', 'Lost quorum');
-    await Promise.all([2, 3].map((n) => operator.server(n).end('SIGKILL')));
-    await operator.run(3, 'rm -r n3.understudy');
-    await operator.server(1).stop();
-
-    expect(await operator.follow(next())).toMatch(/index/);
-    await operator.follow(next());
-    await operator.follow(START_VOTERS, { on: [1] });
-    await operator.follow(next());
-    await operator.follow(next());
-    await operator.sees(1, /3 of 3 voters answer/);
-    await operator.server(1).end('SIGKILL');
-    await operator.sees(3, /^hello\nworld\n/, 'ctl get hello');
+    await expectRestoredKey(operator, PLAIN);
   });
 
   it('frees space if the quota is full', async () => {
@@ -74,7 +193,7 @@ describeManual('upgrades and recovery', () => {
     await operator.follow(`export UNDERSTUDY_QUOTA_BACKEND_BYTES=3000000\n${START_VOTERS}`, { on: [1, 2, 3] });
     expect((await operator.attempt(1, putLarge('old/', 5))).stdout).toContain('mvcc: database space exceeded');
 
-    await operator.sees(1, /ALARM NOSPACE/, next().commands);
+    await operator.follow(next(), { repeat: true });
     await operator.follow(next());
     await operator.run(1, putLarge('new/', 1));
   });

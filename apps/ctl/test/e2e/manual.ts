@@ -42,7 +42,7 @@ export function describeManual(subject: string, tests: () => void): void {
 }
 
 /** The blocks of a page, or of one section, that begin with `# on n1`, or with other machines. */
-function blocksOf(page: string, heading?: string): Block[] {
+export function blocksOf(page: string, heading?: string): Block[] {
   const blocks = readBlocks(fileURLToPath(new URL(`../../../../docs/${page}`, import.meta.url))).filter(
     (block) => block.commands.startsWith('# on ') && (heading === undefined || block.heading === heading),
   );
@@ -149,7 +149,9 @@ export class Operator {
     const server = new ServerProcess('nsenter', this.shellOn(n, script));
     this.servers.set(n, server);
     server.start();
-    await waitUntil(`n${n} is ready`, () => server.output.includes(READY) || !server.running);
+    await waitUntil(`n${n} is ready`, () => {
+      expect(server.output.includes(READY) || !server.running, server.output).toBe(true);
+    });
     expect(server.output).toContain(READY);
     expect(server.output).not.toContain('this machine publishes');
   }
@@ -183,5 +185,5 @@ function adapted(commands: string, n: number): string {
   return commands
     .replace(/^name=n\d/m, `name=n${n}`)
     .replace(/ address=[\d.]+/, ` address=10.0.0.${n}`)
-    .replace(' zone=a', ` zone=${'abc'[(n - 1) % 3]}`);
+    .replace(/ zone=[a-c]/, ` zone=${'abc'[(n - 1) % 3]}`);
 }
