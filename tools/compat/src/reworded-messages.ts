@@ -6,8 +6,6 @@
 /** By package: a released phrase, and today's. */
 const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, string])[]>> = {
   'apps/ctl': [
-    ['The store is full', 'The database is full'],
-    ['fit standbys wait', 'eligible standbys wait'],
     ['the mirror is true', 'the mirror is verified'],
     ['CLUSTER\\n {2}n\\d leads', 'CLUSTER\\n.* {2}n\\d leads'],
     ['GB +[\\d.]+ [MGT]B', 'GiB +[\\d.]+ [MGT]iB'],
