@@ -1,11 +1,11 @@
-// The figures of docs/benchmarks.md, and the picture of the README. With CONSOLE_PICTURE=docs/console.png it is written.
+// The figures of the console in docs/reference/benchmarks.md.
 import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { lacks, slowness, type TestCluster, waitUntil } from '@understudy/testbed';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Browser } from './browser.js';
-import { clientOf, condition, onRung, recordRungs, startStandby, startZoned } from './zoned-cluster.js';
+import { condition, onRung, recordRungs, startZoned } from './zoned-cluster.js';
 
 const ROUNDS = 5;
 const PAGES = 20;
@@ -96,27 +96,5 @@ describe.skipIf(lacks('chromium'))('the figures of the console', { timeout: 400_
     console.log(`the leader uses ${alone} % of a core without a page, and ${watched} % with ${PAGES}`);
     expect(await cluster.leader()).toBe(leader);
     expect(watched - alone).toBeLessThan(5);
-  });
-
-  it('makes the picture of the README: a voter is lost, and the page says what follows', async () => {
-    await using client = clientOf(cluster);
-    const leader = await cluster.leader();
-    const reader = await cluster.prepareMachine('n4', ['--zone=a']);
-    await client.ladder.add({ peerUrls: [reader.peerUrl], role: 'reader', zone: 'a' });
-    reader.process.start();
-    await startStandby(cluster, 'n5', '--zone=b');
-    await startStandby(cluster, 'n6', '--zone=c');
-    const page = await browser.open(`${leader.clientUrl}/console`, { viewport: { width: 1280, height: 720 } });
-    await onRung(page, 'learner', 'n4').getByText('in sync').waitFor();
-    await onRung(page, 'standby').nth(1).waitFor();
-    const lost = cluster.member(leader.name === 'n3' ? 'n2' : 'n3');
-    await lost.process.end('SIGKILL');
-    await onRung(page, 'lost', lost.name)
-      .getByText(/unreachable for [3-9]/)
-      .waitFor();
-    await page.getByRole('list', { name: 'Next steps' }).waitFor();
-    const path = process.env['CONSOLE_PICTURE'];
-    const picture = await page.screenshot({ caret: 'initial', ...(path === undefined ? {} : { path }) });
-    expect(picture.length).toBeLessThan(150_000);
   });
 });
