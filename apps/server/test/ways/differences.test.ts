@@ -61,7 +61,7 @@ const PROBES: Record<Exclude<Difference, 'stop' | 'unread'>, (api: Api, way: Way
 };
 
 it('the manual has the table of differences', () => {
-  const manual = readFileSync(new URL('../../../../docs/clients.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../../../docs/reference/clients.md', import.meta.url), 'utf8');
   const [head, ...rows] = [['subject', ...ROLES], ...Object.values(DIFFERENCES)].map((row) => `| ${row.join(' | ')} |`);
   expect(manual.split('\n\n')).toContain([head, '|---|---|---|---|---|', ...rows].join('\n'));
 });

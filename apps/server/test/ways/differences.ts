@@ -1,4 +1,4 @@
-/** Everything by which a client can tell the ways in apart. `docs/clients.md` has the same table. */
+/** Everything by which a client can tell the ways in apart. `docs/reference/clients.md` has the same table. */
 import { ROLES, type Role } from './way.js';
 
 type Row = readonly [subject: string, leader: string, follower: string, standby: string, learner: string];

@@ -2,11 +2,11 @@
 // clone without any build.
 import { type ExecFileOptions, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePorts, ServerProcess } from '@understudy/testbed';
+import { freePorts, readBlocks, ServerProcess } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { ROOT } from '../../src/root.mjs';
 
@@ -109,9 +109,9 @@ describe('the repository as a dependency from a git URL', { timeout: 2 * INSTALL
   });
 });
 
-describe('docs/install.md, in an empty home directory', { timeout: 2 * INSTALL_MS }, async () => {
-  const page = await readFile(join(ROOT, 'docs/install.md'), 'utf8');
-  const blocks = [...page.matchAll(/```sh\n([^`]*)```/g)].map(([, block]) => block as string);
+describe('docs/install.md, in an empty home directory', { timeout: 2 * INSTALL_MS }, () => {
+  const pages = ['docs/install.md', 'docs/reference/install.md'];
+  const blocks = pages.flatMap((page) => readBlocks(join(ROOT, page))).map(({ commands }) => commands);
   const home = (...path: string[]): string => join(folder, 'home', ...path);
 
   /** In the clone, with npm's global prefix in the home directory. The user's settings name the registry. */
