@@ -6,24 +6,25 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { freePorts, waitUntil } from '@understudy/testbed';
+import { expectOutput, freePorts, readBlocks, waitUntil } from '@understudy/testbed';
 import { expect, onTestFinished } from 'vitest';
 
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 const CLUSTER = new URL('../../cluster.ts', import.meta.url).href;
 const CTL = join(ROOT, 'apps/ctl/bin/understudyctl.js');
 
-const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
-const section = readme.split(/^## /m).find((text) => text.startsWith('Quick tour\n')) ?? '';
-const BLOCKS = [...section.matchAll(/```sh\n([^`]*)```/g)].map(([, block]) => block as string);
-const [ADD = '', PROMOTE = ''] = readme.match(/^npx ctl member .*$/gm) ?? [];
+const README = join(ROOT, 'README.md');
+const STEPS = readBlocks(README).filter(({ heading }) => heading === 'Quick tour');
+const [ADD = '', PROMOTE = ''] = STEPS.pop()?.commands.split('\n') ?? [];
+/** Any voter may lead, so any may be killed. */
+const VARIATION = { varies: [/\bn\d\b/, /127\.0\.0\.1:\d+/] };
 
 /** Takes the tour so many times, on the same data. */
 export async function takeTour(times: number): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'understudy-tour-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const ports = await freePorts(11);
-  expect(readme).toContain('```sh\nnpm start ');
+  expect(readFileSync(README, 'utf8')).toContain('```sh\nnpm start ');
   for (let round = 0; round < times; round++) {
     const tour = new Tour(folder, ports);
     try {
@@ -47,40 +48,53 @@ class Tour {
   async take(isFirst: boolean): Promise<void> {
     this.npmStart();
     await this.seen('the commands to try', () => this.output.includes('try in a second terminal'));
+    // After a slow start, the first table is printed before all machines have joined.
+    await this.seen('five machines', () => this.table().filter(({ name }) => name !== '-').length === 5);
     expect(this.table().map(({ name }) => name)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
     expect(readFileSync(join(this.folder, 'data', 'n1.log'), 'utf8')).not.toMatch(/"0{16}"|earlier releases no longer/);
-    const printed: string[] = [];
     const killed: string[] = [];
-    for (const block of BLOCKS) {
+    let printed = '';
+    for (const step of STEPS) {
+      // The first line changes something. The others only read, so they can be repeated.
+      const [change = '', ...reads] = step.commands.split('\n');
       const leader = this.table().find(({ role }) => role === 'leader')?.name as string;
-      printed.push(await this.type(block));
-      if (!block.includes('kill')) continue;
-      killed.push(leader);
-      await this.seen(`three voters without ${leader}`, () => {
-        const voters = this.table().filter(({ role }) => role === 'voter' || role === 'leader');
-        return (
-          voters.length === 3 &&
-          voters.some(({ role }) => role === 'leader') &&
-          !voters.some(({ name }) => name === leader)
-        );
-      });
-      expect(this.output).toContain(`${leader} was killed by SIGKILL`);
-      if (killed.length > 1) continue;
-      const replaced = `Degraded\\. n\\d replaced ${leader}, which is down`;
-      // On used data the leader may be a former standby, which is removed once it is replaced.
-      const removed = `Healthy\\..*becomes a voter in place of ${leader} .*remove ${leader} `;
-      const headline = new RegExp(isFirst ? replaced : `${replaced}|${removed}`, 's');
-      await expect.poll(() => this.type('npx ctl status'), { timeout: 60_000 }).toMatch(headline);
+      const answer = await this.type(change.replace(/; sleep \d+/, ''));
+      const print = async () => answer + (await this.type(reads.join('\n')));
+      printed = await print();
+      if (change.startsWith('kill')) {
+        killed.push(leader);
+        await this.seeReplaced(leader);
+        if (killed.length === 1) await this.seeHeadline(leader, isFirst);
+      }
+      // Used data has other revisions and roles than the README shows.
+      if (isFirst) await expectOutput(step, print, VARIATION);
     }
     expect(killed).toHaveLength(2);
-    expect(printed[0]).toMatch(/^OK\nhello\nworld\nCLUSTER\n/);
-    expect(printed.at(-1)).toMatch(/^hello\nworld\n.*"value":"d29ybGQ="/s);
+    expect(printed).toMatch(/^hello\nworld\n.*"value":"d29ybGQ="/s);
     await this.addLearner();
     await this.restart(killed[0] as string);
     expect(this.output).not.toMatch(/0{16}|"level"/);
   }
 
-  /** The two commands at the top of the README. */
+  private async seeReplaced(lost: string): Promise<void> {
+    await this.seen(`three voters without ${lost}`, () => {
+      const voters = this.table().filter(({ role }) => role === 'voter' || role === 'leader');
+      return (
+        voters.length === 3 && voters.some(({ role }) => role === 'leader') && !voters.some(({ name }) => name === lost)
+      );
+    });
+    expect(this.output).toContain(`${lost} was killed by SIGKILL`);
+  }
+
+  private async seeHeadline(lost: string, isFirst: boolean): Promise<void> {
+    const replaced = `Degraded\\. n\\d replaced ${lost}, which is down`;
+    // On used data the leader may be a former standby, which is removed once it is replaced.
+    const removed = `Healthy\\..*becomes a voter in place of ${lost} .*remove ${lost} `;
+    const headline = new RegExp(isFirst ? replaced : `${replaced}|${removed}`, 's');
+    await expect.poll(() => this.type('npx ctl status'), { timeout: 60_000 }).toMatch(headline);
+  }
+
+  /** The last two commands of the tour. */
   private async addLearner(): Promise<void> {
     expect(await this.type(`exec 2>&1; ${ADD.replace(/:\d+/, ':1')}`)).not.toContain('Warning');
     await expect(this.type(PROMOTE)).rejects.toThrow('has not started');
