@@ -5,7 +5,7 @@
 import { createServer as createHttpServer, type Server as HttpServer, type RequestListener } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { createServer as createTlsServer } from 'node:tls';
+import { createServer as createTlsServer, TLSSocket } from 'node:tls';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
 import { onWebSocket, type UpgradeListener } from '../http/websocket-upgrades.js';
@@ -44,12 +44,22 @@ export function createHttp1(handlers: ConnectionHandlers, timeouts: ClientPortTi
     requestTimeout: 0,
     keepAliveTimeout: KEEP_ALIVE_MS,
   });
+  server.on('connection', (socket) => socket instanceof TLSSocket && parseFromStream(socket));
   server.on('request', handlers.onRequest);
   onWebSocket(server, handlers.onUpgrade);
   server.on('clientError', refuseUnreadable);
   // Node checks the timeouts of connections only after 'listening'; this server gets its connections by events.
   server.emit('listening');
   return server;
+}
+
+/**
+ * Node's parser reads directly from a socket's handle, and pauses while an earlier answer is being sent. TLS still delivers
+ * the records that it has received, and the paused parser fails on them. Once the socket has had a listener for its data,
+ * Node feeds the parser from the stream, where those records wait.
+ */
+function parseFromStream(socket: TLSSocket): void {
+  socket.once('data', () => undefined);
 }
 
 /** A server that detects the protocol, with or without TLS. `open` gets its sockets, so that they can be closed. */
@@ -109,6 +119,8 @@ function protocolDetector(
 
 /** Answers invalid or slow HTTP/1.1 requests. A client of another protocol could not read an answer. */
 function refuseUnreadable(error: NodeJS.ErrnoException & { rawPacket?: Buffer }, socket: Duplex): void {
+  // The rest is discarded. It must not reach the parser, which may be paused.
+  socket.removeAllListeners('data');
   const speaksHttp = error.code !== 'HPE_INVALID_METHOD' || error.rawPacket?.includes(' HTTP/1.') === true;
   if (!socket.writable || !speaksHttp) socket.destroy();
   else if (error.code === 'HPE_HEADER_OVERFLOW') {
