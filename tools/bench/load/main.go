@@ -12,7 +12,9 @@ import (
 // Shape describes a load. Each operation reads only the fields that it needs.
 type Shape struct {
 	Op string
-	// The leader's comes first. Connections go to them in turn.
+	// The puts of a fan-out go to this endpoint.
+	Leader string
+	// Connections go to them in turn. The leader's comes first, if it is among them.
 	Endpoints   []string
 	Clients     int
 	Connections int
@@ -51,6 +53,10 @@ func run(shape Shape) Result {
 	switch shape.Op {
 	case "put":
 		return measure(shape, shape.loop(), put(shape))
+	case "put-many":
+		return measure(shape, closedLoop, putMany(shape))
+	case "delete":
+		return deletion(shape)
 	case "get":
 		return measure(shape, shape.loop(), get(shape))
 	case "list":

@@ -43,6 +43,18 @@ func put(shape Shape) request {
 	}
 }
 
+// putMany stores an equal share of the keys with each request, in one transaction.
+func putMany(shape Shape) request {
+	return func(ctx context.Context, kv clientv3.KV, number int) error {
+		var puts []clientv3.Op
+		for i := number * shape.Keys / shape.Requests; i < (number+1)*shape.Keys/shape.Requests; i++ {
+			puts = append(puts, clientv3.OpPut(shape.key(i), randomValue(shape.ValueBytes)))
+		}
+		_, err := kv.Txn(ctx).Then(puts...).Commit()
+		return err
+	}
+}
+
 func get(shape Shape) request {
 	return func(ctx context.Context, kv clientv3.KV, _ int) error {
 		return read(ctx, kv, shape.anyKey())

@@ -11,7 +11,7 @@ import (
 type Result struct {
 	Answered int `json:"answered"`
 	Failures int `json:"failures"`
-	// How long the load took; of a failover or a restart, how long the cluster did not serve.
+	// How long the load took; of a failover, a restart or a deletion, how long the cluster did not serve.
 	Seconds float64 `json:"seconds"`
 	P50Ms   float64 `json:"p50Ms"`
 	P99Ms   float64 `json:"p99Ms"`

@@ -54,6 +54,7 @@ func fanOut(shape Shape) Result {
 			outcomes.add(time.Since(origin)-sent, nil)
 		})
 	}
+	shape.Endpoints = []string{shape.Leader}
 	writer := shape.connect(1)[0]
 	var puts sync.WaitGroup
 	began := time.Now()

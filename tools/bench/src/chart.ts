@@ -1,4 +1,4 @@
-/** The ratios as a chart for docs/benchmarks.md: an SVG whose colours can be read on light and on dark pages. */
+/** The ratios as a chart for docs/reference/benchmarks.md: an SVG whose colours can be read on light and on dark pages. */
 import type { Line } from './comparison.js';
 
 const WIDTH = 860;

@@ -3,42 +3,26 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@understudy/client';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { addLearner } from './add-learner.js';
-import { keyOf } from './keys.js';
 import { fillKeys } from './load-process.js';
 import { leaderFirst } from './measure.js';
 import { PacedLoad } from './paced-process.js';
 import { print } from './print.js';
 import { processUsage } from './process-usage.js';
-import { QUIET } from './server-flags.js';
+import { HUGE } from './server-flags.js';
 import { shown } from './table.js';
 
-const FLAGS = [...QUIET, `--quota-backend-bytes=${32 * 1024 ** 3}`];
 const LARGE_VALUE_BYTES = 3400;
-const SMALL_VALUE_BYTES = 32;
 const PUTS_A_SECOND = 1000;
 const STEP_TIMEOUT_MS = 1_800_000;
 /** Puts that a step has delayed are answered in this time after it. */
 const AFTER_STEP_MS = 3000;
 const SAMPLE_MS = 200;
 
-export async function benchDeletion(keys: number): Promise<void> {
-  printHeading();
-  for (const voters of [1, 3]) {
-    await withSteps(voters, async (steps, cluster, client) => {
-      await fillKeys(cluster, { to: keys, valueBytes: SMALL_VALUE_BYTES });
-      await steps.beginLoad();
-      await steps.measure(`delete half of ${keys.toLocaleString('en')} keys, cluster of ${voters}`, () =>
-        client.delete({ from: keyOf(0), to: keyOf(keys / 2) }, { timeoutMs: STEP_TIMEOUT_MS }),
-      );
-    });
-  }
-}
-
 export async function benchLargeState(keys: number): Promise<void> {
   const values = { to: keys, valueBytes: LARGE_VALUE_BYTES };
   const patient = { timeoutMs: STEP_TIMEOUT_MS };
   printHeading();
-  await withSteps(3, async (steps, cluster, client) => {
+  await withSteps(async (steps, cluster, client) => {
     await steps.measure(`fill ${shown((keys * LARGE_VALUE_BYTES) / 1e9, 'GB')}`, () => fillKeys(cluster, values));
     await steps.measure('replace every tenth value', () => fillKeys(cluster, { ...values, step: 10 }));
     await steps.beginLoad();
@@ -58,11 +42,8 @@ async function restart({ process, clientUrl }: TestMember): Promise<void> {
   await waitUntil(`${clientUrl} answers`, async () => (await fetch(`${clientUrl}/health`)).ok, STEP_TIMEOUT_MS);
 }
 
-async function withSteps(
-  voters: number,
-  work: (steps: Steps, cluster: TestCluster, client: Client) => Promise<void>,
-): Promise<void> {
-  const cluster = await TestCluster.start({ voters, flags: FLAGS });
+async function withSteps(work: (steps: Steps, cluster: TestCluster, client: Client) => Promise<void>): Promise<void> {
+  const cluster = await TestCluster.start({ flags: HUGE });
   const client = new Client({ endpoints: cluster.endpoints });
   const steps = new Steps(cluster);
   try {

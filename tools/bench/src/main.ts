@@ -12,6 +12,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { chartOf } from './chart.js';
 import { type Figures, linesOf, readFigures, saveFigures, worseLines } from './committed-figures.js';
 import { Comparison } from './comparison.js';
+import { largeDeletion } from './deletion.js';
 import { failovers } from './failover.js';
 import { benchDistance } from './forward/distance.js';
 import { benchForwardedDay } from './forward/forwarded-day.js';
@@ -19,7 +20,7 @@ import { stalledWatches } from './forward/stalled-watches.js';
 import { buildGoLoad } from './go-load.js';
 import { benchGrowth } from './growth.js';
 import { benchIdle } from './idle.js';
-import { benchDeletion, benchLargeState } from './large-state.js';
+import { benchLargeState } from './large-state.js';
 import { benchLearnerCopy } from './learner-copy.js';
 import { benchLibrary } from './library/throughput.js';
 import { etcdVersion, machineFacts } from './machine.js';
@@ -27,12 +28,14 @@ import { stolenShare } from './machine-noise.js';
 import { benchMemory } from './memory.js';
 import { benchNodeClient } from './node-client/beside-etcd3.js';
 import { kubernetesNodes } from './nodes.js';
+import { offload } from './offload.js';
 import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
 import { benchReaders } from './readers.js';
 import { benchRequestCounts } from './request-counts.js';
 import { bytesWritten, restartAfterStop, restartsAfterKill } from './restart.js';
 import { benchScrubber } from './scrubber.js';
+import { HUGE } from './server-flags.js';
 import {
   largePuts,
   ordinaryLatencies,
@@ -55,7 +58,7 @@ import { benchControlPlanes } from './together/control-planes.js';
 import { benchOrdinaryDay } from './together/ordinary-day.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const CHART = resolve(ROOT, 'docs/benchmarks.svg');
+const CHART = resolve(ROOT, 'docs/images/benchmarks.svg');
 const COMPARED_UNDER_GO = [
   'large-puts',
   'gets',
@@ -71,21 +74,22 @@ const COMPARED_UNDER_GO = [
   'watches',
   'restart',
   'failover',
+  'deletion',
   'nodes',
   'slow-disk',
   'distant',
   'list-flood',
 ] as const;
-const NEED_GO = [...COMPARED_UNDER_GO, 'counts'] as const;
+const NEED_GO = [...COMPARED_UNDER_GO, 'counts', 'offload'] as const;
 const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'kubernetes', 'idle', 'memory', 'learner'] as const;
 const SCENARIOS = [
   ...COMPARED,
   'engines',
   'counts',
+  'offload',
   'standbys',
   'readers',
   'growth',
-  'deletion',
   'scrubber',
   'large-state',
   'library',
@@ -96,6 +100,7 @@ type Scenario = (typeof SCENARIOS)[number];
 /** The scenarios that do not compare the two servers. */
 const OWN_SIDES: Partial<Record<Scenario, Comparison['sides']>> = {
   engines: ['level', 'segments'],
+  offload: ['understudy', 'baseline'],
   library: ['cluster', 'raft-node'],
   'node-client': ['client', 'etcd3'],
 };
@@ -110,7 +115,7 @@ Scenarios with both sides at the same moment, for CPU in percent of a core and p
   kubernetes  a control plane with 200 nodes and 2,000 pods, under load and at rest; needs Kubernetes and openssl
 Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
   puts        256 bytes, by 1 client and by 1,000
-  large-puts  64 kB, by 16 clients
+  large-puts  64 kB, by 16 clients: on new members, and after 30 seconds of load
   gets        one small key, by 1,000 clients
   updates     compare and put of 3 kB by 100 clients, with compactions and a watch on each member, as Kubernetes writes
   secured     the same with TLS and authentication, as the chart deploys it; needs openssl
@@ -118,14 +123,16 @@ Scenarios under etcd's Go client, each run on a new cluster (without Go, only pu
   day-latency the latency of 200 updates a second, beside 200 gets
   reads       pages of 500 values of 3 kB by 4 clients, and single values by 100, as Kubernetes reads
   watches     1,000 watchers of one key, which share ten streams; also on cold members
-  restart     bytes written by 100,000 puts, and restarts right after them, after SIGTERM and after a kill
+  restart     bytes that 100,000 puts write to the device, and restarts right after them, after SIGTERM and after a kill
   failover    the pause of writes after the leader is killed, or falls silent
+  deletion    the pause of writes while one request deletes a million keys, with one voter and with three
   nodes       how many Kubernetes nodes could renew their leases
   slow-disk   bystanders' p99 and lost leases while the leader's syncs take 400 ms; needs Linux 5.19 and a C compiler
   distant     the same while a follower is a round trip of 300 ms away; needs ss
   list-flood  the same while one client keeps 1,000 lists in flight
   engines     puts and bytes written with --wal-engine level, to those with segments
   counts      system calls, wake-ups, handoffs, timers and peer messages for one request; needs perf, root and openssl
+  offload     the time of the leader's event loop for an operation at the leader, at a standby and at a reader
 Scenarios under a Node client:
   idle        processor time and memory at rest
   memory      memory after puts
@@ -133,14 +140,14 @@ Scenarios under a Node client:
   standbys    what standbys cost the leader; TESTED_SERVER=CHECKOUT/dist/understudy.js runs the voters of another build
   readers     what watchers cost the voters, when they are on the voters and when they are on two readers
   growth      costs by the number of keys, voters and watchers (the watchers need Go)
-  deletion    how long puts wait while half of all keys are deleted, with one voter and with three
   scrubber    the latency of puts during the daily pass of the scrubber, to that without one
   large-state 10 GB: fill, then restart, compact, defragment and feed a learner under 1,000 puts a second; needs 50 GB of disk
   node-client the CPU time of @understudy/client for a put and a get, to that of the package etcd3; needs etcd
 Without a server:
   library     proposals with @understudy/cluster, to those with bare raft-node; takes --runs and --percent
 
-CPU in µs is the processor time of all members for one operation, unless a line names the leader.`;
+CPU in µs is the processor time of all members for one operation, unless a line names the leader.
+An estimated limit is the rate at which the leader's event loop would use a whole core.`;
 
 const command = new Command('bench')
   .description('Measures clusters of real processes, beside etcd if it is installed.')
@@ -168,10 +175,10 @@ const command = new Command('bench')
   .option('--growth-keys <counts>', 'growth: keys that are stored', counts, [1e3, 1e4, 1e5, 1e6, 1e7])
   .option('--growth-voters <counts>', 'growth: voters', counts, [1, 3, 5, 7])
   .option('--growth-watchers <counts>', 'growth: watchers of one key', counts, [1, 100, 10_000])
-  .option('--deletion-keys <count>', 'deletion: keys that are stored', count, 2_000_000)
+  .option('--deletion-keys <count>', 'deletion: keys that are stored and deleted', count, 1_000_000)
   .option('--large-keys <count>', 'large-state: keys, with 3,400 bytes each', count, 3_000_000)
   .addOption(new Option('--wal-engine <engine>', 'of the logs of our members').choices(['segments', 'level']))
-  .option('--save', 'replace the measured scenarios in tools/bench/figures.json, and draw docs/benchmarks.svg')
+  .option('--save', 'replace the measured scenarios in tools/bench/figures.json, and draw docs/images/benchmarks.svg')
   .option('--no-etcd', 'measure only our own clusters')
   .addHelpText('after', SCENARIOS_HELP);
 
@@ -227,6 +234,10 @@ const other: Side | null = etcd ? { name: 'etcd', kind: 'etcd' } : baseline;
 const servers: Side[] = [{ name: 'understudy' }, ...(other === null ? [] : [other])];
 const spans = { sides: servers, seconds: options.seconds, scale: pairs.scale };
 const day = { ...spans, rate: options.rate };
+const serversWith = (settings: Partial<Side>) => ({
+  ...pairs,
+  sides: servers.map((side) => ({ ...side, ...settings })),
+});
 const inTurns =
   (...works: Work[]) =>
   (comparison: Comparison) =>
@@ -234,7 +245,7 @@ const inTurns =
 
 const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>> = {
   puts: inTurns(putsOfOne, putsOfMany),
-  'large-puts': inTurns(largePuts),
+  'large-puts': (comparison) => inPairs(comparison, serversWith({ flags: HUGE }), [largePuts]),
   gets: inTurns(smallGets),
   day: (comparison) => benchOrdinaryDay(comparison, day),
   'quiet-day': (comparison) => benchOrdinaryDay(comparison, { ...day, rate: day.rate / 5 }),
@@ -248,8 +259,7 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   kubernetes: (comparison) => benchControlPlanes(comparison, spans),
   updates: inTurns(updates),
   uncompacted: inTurns(uncompactedUpdates),
-  secured: (comparison) =>
-    inPairs(comparison, { ...pairs, sides: servers.map((side) => ({ ...side, tls: true })) }, [securedUpdates]),
+  secured: (comparison) => inPairs(comparison, serversWith({ tls: true }), [securedUpdates]),
   reads: inTurns(reads),
   watches: inTurns(sharedWatches),
   restart: inTurns(restartAfterStop, restartsAfterKill),
@@ -262,6 +272,8 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
     const sides = comparison.sides.map((name) => ({ name, flags: [`--wal-engine=${name}`] }));
     return inPairs(comparison, { ...pairs, sides }, [putsOfOne, putsOfMany, bytesWritten]);
   },
+  offload: (comparison) =>
+    inPairs(comparison, { ...pairs, sides: servers.filter(({ kind }) => kind !== 'etcd') }, [offload]),
   counts: benchRequestCounts,
   idle: (comparison) =>
     benchIdle(comparison, { seconds: options.idleSeconds, settleSeconds: options.settleSeconds, etcd }),
@@ -283,7 +295,10 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
       watchers: go ? options.growthWatchers : [],
       valueBytes,
     }),
-  deletion: () => benchDeletion(options.deletionKeys),
+  deletion: async (comparison) => {
+    const work: Work = (run) => largeDeletion(run, options.deletionKeys);
+    for (const voters of [1, 3]) await inPairs(comparison, serversWith({ voters }), [work]);
+  },
   scrubber: benchScrubber,
   'large-state': () => benchLargeState(options.largeKeys),
   library: (comparison) => benchLibrary(comparison, pairs),

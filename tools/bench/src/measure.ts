@@ -1,5 +1,4 @@
 /** One load against one running cluster, with the servers' own costs. */
-import { setTimeout as delay } from 'node:timers/promises';
 import type { TestCluster, TestMember } from '@understudy/testbed';
 import { goLoadPath } from './go-load.js';
 import { nodeScript, runLoad } from './load-process.js';
@@ -10,7 +9,6 @@ import {
   peakMemoryMb,
   processUsage,
   totalCpuMs,
-  writtenBytes,
 } from './process-usage.js';
 
 /** etcd's Go client; or, for puts alone, one in Node: our own, or a minimal one for gRPC, which uses only the leader. */
@@ -21,6 +19,8 @@ export interface LoadShape {
   readonly client: LoadClient;
   readonly op:
     | 'put'
+    | 'put-many'
+    | 'delete'
     | 'get'
     | 'list'
     | 'update'
@@ -36,6 +36,8 @@ export interface LoadShape {
   /** The clients share them. They go to the members in turn, and the first to the leader. */
   readonly connections?: number;
   readonly leaderOnly?: boolean;
+  /** The connections go to these URLs instead. */
+  readonly endpoints?: readonly string[];
   /** A load ends after so many requests, or else after `seconds`. */
   readonly requests?: number;
   readonly seconds?: number;
@@ -58,7 +60,7 @@ export interface LoadShape {
 }
 
 /** What a load process gets as its argument. */
-export type LoadOrder = LoadShape & { readonly endpoints: readonly string[] };
+export type LoadOrder = LoadShape & { readonly endpoints: readonly string[]; readonly leader: string | undefined };
 
 export interface LoadResult {
   /** Requests; of a fan-out, events. */
@@ -66,7 +68,7 @@ export interface LoadResult {
   readonly failures: number;
   /** Requests that the process sent before those that count. */
   readonly warmUps?: number;
-  /** How long the load took; of a failover or a restart, how long the cluster did not serve. */
+  /** How long the load took; of a failover, a restart or a deletion, how long the cluster did not serve. */
   readonly seconds: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -76,12 +78,10 @@ export interface LoadResult {
 
 export interface Measurement extends LoadResult {
   readonly perSecond: number;
-  /** Processor time an operation: of all members, of the leader, and of the leader's main thread. */
+  /** CPU time for an operation: of all members, of the leader, and of the thread of the leader's event loop. */
   readonly clusterCpuUs: number;
   readonly leaderCpuUs: number;
-  readonly mainThreadCpuUs: number;
-  /** An operation and member. */
-  readonly writtenBytes: number;
+  readonly eventLoopUs: number;
   /** The leader's comes first. */
   readonly rssMb: readonly number[];
   /** The highest of any member since its start. */
@@ -102,7 +102,14 @@ export function runShape(members: readonly Endpoint[], shape: LoadShape, onCue?:
 
 export function loadCommand(members: readonly Endpoint[], shape: LoadShape): string[] {
   const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(urlOf);
-  const order: LoadOrder = { clients: 1, connections: 1, keys: shape.requests ?? 1, ...shape, endpoints };
+  const order: LoadOrder = {
+    clients: 1,
+    connections: 1,
+    keys: shape.requests ?? 1,
+    endpoints,
+    leader: endpoints[0],
+    ...shape,
+  };
   const program = shape.client === 'go' ? [goLoadPath()] : nodeScript('./load.ts');
   return [...program, JSON.stringify(order)];
 }
@@ -112,8 +119,7 @@ export async function leaderFirst(cluster: TestCluster): Promise<[TestMember, ..
   return [leader, ...cluster.members.filter((member) => member !== leader)];
 }
 
-/** The servers' costs include what they do in `afterMs` after the load. */
-export async function measure(cluster: TestCluster, shape: LoadShape, afterMs = 0): Promise<Measurement> {
+export async function measure(cluster: TestCluster, shape: LoadShape): Promise<Measurement> {
   const members = await leaderFirst(cluster);
   const pids = pidsOf(members);
   const leader = members[0].process.pid;
@@ -124,11 +130,9 @@ export async function measure(cluster: TestCluster, shape: LoadShape, afterMs = 
     loadMs: endedChildrenCpuMs(),
     machineMs: machineBusyMs(),
     clockMs: performance.now(),
-    bytes: writtenBytes(pids),
   });
   const before = counters();
   const result = await runShape(members, { ...shape, caFile: cluster.ca?.caFile, token: cluster.token });
-  await delay(afterMs);
   const after = counters();
   const used = (counter: keyof typeof after): number => after[counter] - before[counter];
   const operations = result.answered + (result.warmUps ?? 0);
@@ -137,8 +141,7 @@ export async function measure(cluster: TestCluster, shape: LoadShape, afterMs = 
     perSecond: result.answered / result.seconds,
     clusterCpuUs: (used('clusterMs') * 1000) / operations,
     leaderCpuUs: (used('leaderMs') * 1000) / operations,
-    mainThreadCpuUs: (used('mainThreadMs') * 1000) / operations,
-    writtenBytes: used('bytes') / operations / pids.length,
+    eventLoopUs: (used('mainThreadMs') * 1000) / operations,
     rssMb: pids.map((pid) => processUsage(pid).rssBytes / 1024 / 1024),
     peakMb: peakMemoryMb(pids),
     otherCores: Math.max(0, (used('machineMs') - used('clusterMs') - used('loadMs')) / used('clockMs')),

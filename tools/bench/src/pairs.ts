@@ -1,4 +1,4 @@
-/** Runs of the same work on two sides in turns, each on a new cluster of three. */
+/** Runs of the same work on two sides in turns, each on a new cluster, by default of three. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestCluster, type TestClusterOptions } from '@understudy/testbed';
 import type { Comparison, Measure } from './comparison.js';
@@ -7,7 +7,7 @@ import { print } from './print.js';
 import { QUIET } from './server-flags.js';
 import { shown } from './table.js';
 
-export interface Side extends Pick<TestClusterOptions, 'kind' | 'command' | 'flags' | 'tls'> {
+export interface Side extends Pick<TestClusterOptions, 'kind' | 'command' | 'flags' | 'tls' | 'voters'> {
   /** As the comparison knows it. */
   readonly name: string;
 }
@@ -67,8 +67,7 @@ export class Run {
     return Math.ceil(count * this.#options.scale);
   }
 
-  /** The servers' costs include what they do in `afterMs` after the load. */
-  async load(name: string, shape: Shape, afterMs = 0): Promise<Measurement> {
+  async load(name: string, shape: Shape): Promise<Measurement> {
     const { requests, keys, firstKey, seconds, compactSeconds } = shape;
     const sizes = {
       ...(requests !== undefined && { requests: this.scaled(requests) }),
@@ -77,7 +76,7 @@ export class Run {
       ...(seconds !== undefined && { seconds: seconds * this.#options.scale }),
       ...(compactSeconds !== undefined && { compactSeconds: compactSeconds * this.#options.scale }),
     };
-    const result = await measure(this.cluster, { ...shape, ...sizes, client: this.#options.client }, afterMs);
+    const result = await measure(this.cluster, { ...shape, ...sizes, client: this.#options.client });
     this.addFailures(name, result.failures);
     return result;
   }

@@ -42,13 +42,6 @@ function cpuMsIn(file: string, field: number): number {
   return ((Number(fields[field]) + Number(fields[field + 1])) * 1000) / TICKS_PER_SECOND;
 }
 
-/** What the processes have given the kernel to write to disks since they began, all added up. */
-export function writtenBytes(pids: readonly number[]): number {
-  const of = (pid: number): number =>
-    Number(/^write_bytes: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1] ?? 0);
-  return pids.reduce((sum, pid) => sum + of(pid), 0);
-}
-
 /** Busy time of the whole machine since boot, all cores added up; what its host took of it counts. */
 export function machineBusyMs(): number {
   const { user, nice, system, irq, softirq, steal } = machineTimesMs();

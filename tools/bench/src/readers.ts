@@ -24,7 +24,7 @@ export async function benchReaders({ watchers, seconds }: ReadersOptions): Promi
   const writer = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 30_000 });
   try {
     const voters = [...cluster.members];
-    const readers = [await addReader(cluster, writer, 'r1'), await addReader(cluster, writer, 'r2')];
+    const readers = [await addReader(cluster, 'r1'), await addReader(cluster, 'r2')];
     const measure = (where: string, hosts: readonly TestMember[], count: number): Promise<void> =>
       withWatchers(hosts, count, async (delivered) => {
         await delivered(await write(writer, seconds * WARM_UP));
@@ -44,10 +44,11 @@ export async function benchReaders({ watchers, seconds }: ReadersOptions): Promi
   }
 }
 
-async function addReader(cluster: TestCluster, client: Client, name: string): Promise<TestMember> {
+export async function addReader(cluster: TestCluster, name: string): Promise<TestMember> {
+  const client = new Client({ endpoints: [(await cluster.leader()).clientUrl] }, { timeoutMs: 30_000 });
   const reader = await cluster.prepareMember(name);
   const request = { peerUrls: [reader.peerUrl], role: AddedRole.READER, promote: '', zone: '' };
-  await client.call(LadderService.methods.memberAdd, request);
+  await client.call(LadderService.methods.memberAdd, request).finally(() => client.close());
   reader.process.start();
   await waitUntil(`${name} serves reads`, async () => (await fetch(`${reader.clientUrl}/readyz/reader`)).ok);
   return reader;

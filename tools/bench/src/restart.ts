@@ -2,9 +2,12 @@
  * What 100,000 puts write to disk, and how long members that are stopped right after them take from their start until one
  * answers a linearizable read: a follower whose cluster runs on, and then the whole cluster.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import type { TestMember } from '@understudy/testbed';
+import { deviceWrittenBytes } from './device-writes.js';
 import { leaderFirst, runShape } from './measure.js';
 import type { Run } from './pairs.js';
+import { print } from './print.js';
 import { SMALL_BYTES } from './shapes.js';
 
 /** What the servers write in this time after the last put counts too. */
@@ -12,12 +15,24 @@ const AFTER_PUTS_MS = 1000;
 const PUTS = { op: 'put', clients: 100, connections: 10, requests: 100_000, valueBytes: SMALL_BYTES } as const;
 
 export async function bytesWritten(run: Run): Promise<void> {
-  const name = 'written a put and member';
-  run.add(name, (await run.load(name, PUTS, AFTER_PUTS_MS)).writtenBytes, 'bytes');
+  const name = 'written to the device for a put and member';
+  const { directory, members } = run.cluster;
+  const before = deviceWrittenBytes(directory);
+  const { answered, warmUps = 0 } = await run.load(name, PUTS);
+  await delay(AFTER_PUTS_MS);
+  const after = deviceWrittenBytes(directory);
+  if (before === null || after === null) {
+    print(
+      `  ${name}: not measured, since /sys has no block device for ${directory}; set TMPDIR to a folder on ext4 or XFS`,
+    );
+  } else {
+    run.add(name, (after - before) / (answered + warmUps) / members.length, 'bytes');
+  }
 }
 
 export async function restartAfterStop(run: Run): Promise<void> {
-  await run.load('puts before a restart', PUTS, AFTER_PUTS_MS);
+  await run.load('puts before a restart', PUTS);
+  await delay(AFTER_PUTS_MS);
   const members = await leaderFirst(run.cluster);
   run.add('restart after SIGTERM: a follower', await restartMs(members.slice(-1), 'SIGTERM'), 'ms');
 }

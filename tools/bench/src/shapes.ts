@@ -8,11 +8,12 @@ export const SMALL_BYTES = 256;
 /** A typical object of Kubernetes. */
 const OBJECT_BYTES = 3072;
 export const OBJECTS = { keys: 20_000, valueBytes: OBJECT_BYTES, connections: 10, watchers: 3 } as const;
+export const FAN_OUT = { op: 'fan-out', watchers: 1000, connections: 10, valueBytes: 64 } as const;
 /** Reads are measured when the servers have finished writing what was put. */
 const REST_MS = 4000;
 
-async function addSpeed(run: Run, name: string, shape: Shape): Promise<Measurement> {
-  const result = await run.warmLoad(name, shape);
+async function addSpeed(run: Run, name: string, shape: Shape, warmUp?: Partial<Shape>): Promise<Measurement> {
+  const result = await run.warmLoad(name, shape, warmUp);
   run.add(`${name}: a second`, result.perSecond, '', 'more');
   addCosts(run, name, result);
   return result;
@@ -27,6 +28,10 @@ function addCosts(run: Run, name: string, result: Measurement): void {
   addLatencies(run, name, result);
   run.add(`${name}: CPU`, result.clusterCpuUs, 'µs');
   run.add(`${name}: peak memory`, result.peakMb, 'MB');
+  // The event loop is our limit on a machine with many cores. No thread of etcd has such a role.
+  if (run.cluster.kind === 'etcd') return;
+  run.add(`${name}: the leader's event loop`, result.eventLoopUs, 'µs');
+  run.add(`${name}: estimated limit a second`, 1e6 / result.eventLoopUs, '', 'more');
 }
 
 export async function putsOfOne(run: Run): Promise<void> {
@@ -38,12 +43,16 @@ export async function putsOfMany(run: Run): Promise<void> {
   const shape = { op: 'put', clients: 1000, connections: 100, requests: 120_000, valueBytes: SMALL_BYTES } as const;
   const result = await addSpeed(run, name, shape);
   run.add(`${name}: CPU of the leader`, result.leaderCpuUs, 'µs');
-  // The event loop is our limit on a machine with many cores. No thread of etcd has such a role.
-  if (run.cluster.kind !== 'etcd') run.add(`${name}: CPU of the leader's main thread`, result.mainThreadCpuUs, 'µs');
 }
 
+/** Measured on new members, while V8 compiles, and again after 30 seconds of load. */
 export async function largePuts(run: Run): Promise<void> {
-  await addSpeed(run, 'put of 64 kB', { op: 'put', clients: 16, connections: 4, requests: 4000, valueBytes: 65_536 });
+  const name = 'put of 64 kB';
+  const shape = { op: 'put', clients: 16, connections: 4, seconds: 10, keys: 4000, valueBytes: 65_536 } as const;
+  const cold = await run.load(name, shape);
+  run.add(`${name}: a second, cold`, cold.perSecond, '', 'more');
+  run.add(`${name}: CPU, cold`, cold.clusterCpuUs, 'µs');
+  await addSpeed(run, name, shape, { seconds: 20 });
 }
 
 export async function smallGets(run: Run): Promise<void> {
@@ -90,14 +99,7 @@ export async function reads(run: Run): Promise<void> {
 /** The events a second are given by the rate of puts, so only their costs are figures. It is also measured cold. */
 export async function sharedWatches(run: Run): Promise<void> {
   const name = 'event, 1,000 watchers on ten streams';
-  const shape = {
-    op: 'fan-out',
-    watchers: 1000,
-    connections: 10,
-    perSecond: 20,
-    requests: 200,
-    valueBytes: 64,
-  } as const;
+  const shape = { ...FAN_OUT, perSecond: 20, requests: 200 };
   run.add(`${name}: CPU, cold`, (await run.load(name, shape)).clusterCpuUs, 'µs');
   addCosts(run, name, await run.warmLoad(name, shape, { perSecond: 200, requests: 4000 }));
 }

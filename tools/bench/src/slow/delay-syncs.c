@@ -1,8 +1,8 @@
 // Usage: delay-syncs MILLISECONDS SWITCH PROGRAM [ARGUMENTS...]
 //
 // Becomes PROGRAM. While the file SWITCH exists, each of its syncs is delayed, and appends one byte to that file. A sync
-// is fsync, fdatasync, or pwrite to a file with O_DSYNC. LD_PRELOAD would not reach a Go program, so this uses
-// seccomp_unotify(2).
+// is fsync, fdatasync, or pwrite or pwritev to a file with O_DSYNC. LD_PRELOAD would not reach a Go program, so this
+// uses seccomp_unotify(2).
 #define _GNU_SOURCE
 #include <err.h>
 #include <errno.h>
@@ -33,6 +33,7 @@ static void intercept_syncs(void) {
       INTERCEPT(SYS_fsync),
       INTERCEPT(SYS_fdatasync),
       INTERCEPT(SYS_pwrite64),
+      INTERCEPT(SYS_pwritev),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
   };
   struct sock_fprog program = {.len = sizeof steps / sizeof *steps, .filter = steps};
@@ -44,7 +45,7 @@ static void intercept_syncs(void) {
 }
 
 static bool is_sync(const struct seccomp_notif *call) {
-  if (call->data.nr != SYS_pwrite64) return true;
+  if (call->data.nr == SYS_fsync || call->data.nr == SYS_fdatasync) return true;
   char path[64];
   snprintf(path, sizeof path, "/proc/%u/fdinfo/%d", call->pid, (int)call->data.args[0]);
   FILE *info = fopen(path, "r");
