@@ -36,7 +36,7 @@ const PARTS = {
   },
   faults: {
     about: 'real processes under kills, power cuts, damage and full disks',
-    paths: /\/e2e\/(damage|corruption|power-cut|.*-kills|killed-|member-faults|hostile-|small-)/,
+    paths: /\/e2e\/(damage|corruption|power-cut|.*-kills|killed-|member-faults|hostile-|small-|values\/)/,
   },
   backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
   migrations: { about: 'migrations from a running etcd', paths: /\/e2e\/migrate/ },

@@ -61,6 +61,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/e2e/short-log.test.ts',
   'apps/server/test/e2e/silent-leader.test.ts',
   'apps/server/test/e2e/traces.test.ts',
+  'apps/server/test/e2e/values/values.test.ts',
   'apps/server/test/host-standbys.test.ts',
   'apps/server/test/inspection.test.ts',
   'apps/server/test/last-voter.test.ts',

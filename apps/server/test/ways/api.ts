@@ -1,12 +1,12 @@
 /**
- * The API through one way and protocol. A method is named by its path in the JSON gateway, where `/v3/` may be left out.
+ * The API through one port and protocol. A method is named by its path in the JSON gateway, where `/v3/` may be left out.
  * A failure is an answer like any other: `{ error, code }`.
  */
 import { EventEmitter, once } from 'node:events';
 import { type MethodDescriptor, services } from '@understudy/protocol';
 import { expect } from 'vitest';
+import type { Port } from './port.js';
 import { CONNECT, type Connection, type Json, type Metadata, type Protocol, type Sender } from './protocols.js';
-import type { Way } from './way.js';
 
 export const METHODS: ReadonlyMap<string, MethodDescriptor> = new Map(
   services
@@ -25,14 +25,14 @@ export interface OpenCall extends Sender {
 }
 
 export class Api {
-  readonly #way: Way;
+  readonly #port: Port;
   #connection: Connection | null = null;
 
   constructor(
-    way: Way,
+    port: Port,
     readonly protocol: Protocol,
   ) {
-    this.#way = way;
+    this.#port = port;
   }
 
   /** Sends the request. A bidirectional stream stays open for more. */
@@ -48,7 +48,7 @@ export class Api {
       isOver ||= isLast;
       changes.emit('change');
     };
-    this.#connection ??= CONNECT[this.protocol](this.#way);
+    this.#connection ??= CONNECT[this.protocol](this.#port);
     const sender = this.#connection.open(
       { method, path, ...metadata },
       {

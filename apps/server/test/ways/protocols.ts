@@ -1,6 +1,6 @@
 /** The protocols of the client port behind one interface. Messages have the form of the JSON gateway. Nothing is retried. */
 import { Agent } from 'node:http';
-import { constants } from 'node:http2';
+import { constants, type IncomingHttpHeaders } from 'node:http2';
 import { Agent as SecureAgent } from 'node:https';
 import { createInterface } from 'node:readline';
 import {
@@ -12,10 +12,10 @@ import {
   StatusCode,
   toJson,
 } from '@understudy/protocol';
-import { answerOf, openCall } from '../../../../packages/rpc-server/test/raw-http2.js';
+import { openCall } from '../../../../packages/rpc-server/test/raw-http2.js';
 import { RpcSocket } from '../../src/net/rpc-socket.js';
 import { destroy } from './grpc-calls.js';
-import type { Way } from './way.js';
+import type { Port } from './port.js';
 
 export const PROTOCOLS = ['gRPC', 'JSON', 'WebSocket'] as const;
 export type Protocol = (typeof PROTOCOLS)[number];
@@ -47,14 +47,14 @@ export interface Connection {
 const MAX_MESSAGE_BYTES = 2 ** 30;
 export const LOST = { code: StatusCode.UNAVAILABLE, text: 'the call ended without a status' };
 
-export const CONNECT: Readonly<Record<Protocol, (way: Way) => Connection>> = {
+export const CONNECT: Readonly<Record<Protocol, (port: Port) => Connection>> = {
   gRPC: connectGrpc,
   JSON: connectJson,
   WebSocket: connectWebSocket,
 };
 
-function connectGrpc(way: Way): Connection {
-  const session = way.http2();
+function connectGrpc(port: Port): Connection {
+  const session = port.http2();
   return {
     open({ method, ...metadata }, { message, end }) {
       const { input, output } = method;
@@ -63,8 +63,11 @@ function connectGrpc(way: Way): Connection {
       stream.on('data', (chunk: Buffer) =>
         reader.push(chunk, (bytes) => message(toJson(output, output.decode(bytes)))),
       );
-      void answerOf(stream).then(({ trailers }) => {
-        const { 'grpc-status': code = LOST.code, 'grpc-message': text = LOST.text } = trailers;
+      // A call without messages has its status in the first block of headers.
+      const headers: IncomingHttpHeaders = {};
+      for (const event of ['response', 'trailers']) stream.on(event, (block) => Object.assign(headers, block));
+      stream.on('close', () => {
+        const { 'grpc-status': code = LOST.code, 'grpc-message': text = LOST.text } = headers;
         end(code === '0' ? undefined : { code: Number(code) as StatusCode, text: decodeURIComponent(String(text)) });
       });
       return {
@@ -77,11 +80,11 @@ function connectGrpc(way: Way): Connection {
   };
 }
 
-function connectJson(way: Way): Connection {
-  const agent = new (way.isSecure ? SecureAgent : Agent)({ keepAlive: true });
+function connectJson(port: Port): Connection {
+  const agent = new (port.tls ? SecureAgent : Agent)({ keepAlive: true });
   return {
     open({ method, path, ...metadata }, { message, end }) {
-      const stream = way.request(path, { agent, headers: headersOf(metadata, 'authorization') });
+      const stream = port.request(path, { agent, headers: headersOf(metadata, 'authorization') });
       stream.on('error', () => end(LOST));
       stream.on('response', (response) => {
         const lines = createInterface({ input: response });
@@ -104,7 +107,7 @@ function connectJson(way: Way): Connection {
   };
 }
 
-function connectWebSocket({ url, tls }: Way): Connection {
+function connectWebSocket({ url, tls }: Port): Connection {
   const socket = new RpcSocket(url, { tls, connect: undefined }, { maxFrameBytes: MAX_MESSAGE_BYTES });
   const { session } = socket;
   return {

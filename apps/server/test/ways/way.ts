@@ -1,16 +1,8 @@
 /** A way into a cluster: the client port of a machine in some role, with or without TLS. The servers run in this process. */
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { type ClientRequest, type IncomingMessage, type RequestOptions, request } from 'node:http';
-import { type ClientHttp2Session, connect as connectHttp2, type Settings } from 'node:http2';
-import { request as requestSecurely } from 'node:https';
-import { connect as connectTcp, type Socket } from 'node:net';
-import { text } from 'node:stream/consumers';
-import { connect as connectTls } from 'node:tls';
 import { Authority, freePorts, waitUntil } from '@understudy/testbed';
-import { type ClientOptions, WebSocket } from 'ws';
 import { jsonCall } from '../json-call.js';
 import { type Machine, Machines, QUICK_POLICY } from '../machines.js';
+import { clientTls, Port } from './port.js';
 
 export const ROLES = ['leader', 'follower', 'standby', 'learner'] as const;
 export type Role = (typeof ROLES)[number];
@@ -20,20 +12,18 @@ const ACTIVE_SIZE: Readonly<Record<Role, number>> = { leader: 1, follower: 2, st
 /** A test that blocks the process must not cause an election. */
 const USUAL_FLAGS = ['--election-timeout=10000', '--standby-mode=forward'];
 
-export class Way {
+export class Way extends Port {
   /** The machine that clients dial. Each machine's own `clientUrl` has no TLS, and is for looking at it. */
   entrance!: Machine;
   leader!: Machine;
-  /** What clients dial. */
-  url = '';
-  /** The CA, and a client certificate with the name `alice`. */
-  tls: Readonly<Record<'servername' | 'ca' | 'cert' | 'key', string>> | undefined;
   #machines!: Machines;
 
   constructor(
     readonly role: Role,
     readonly isSecure: boolean,
-  ) {}
+  ) {
+    super();
+  }
 
   /** With TLS, the hop to the leader is encrypted too. `entranceFlags` come last, and only the entrance gets them. */
   async start(flags: readonly string[], entranceFlags: readonly string[] = []): Promise<void> {
@@ -74,35 +64,6 @@ export class Way {
     return this.metric('etcd_debugging_mvcc_watcher_total');
   }
 
-  socket(protocol: 'http/1.1' | 'h2' = 'http/1.1'): Socket {
-    const address = { host: '127.0.0.1', port: Number(new URL(this.url).port) };
-    const { tls } = this;
-    const socket = tls ? connectTls({ ...address, ...tls, ALPNProtocols: [protocol] }) : connectTcp(address);
-    return socket.setNoDelay().on('error', () => undefined);
-  }
-
-  http2(settings: Settings = {}): ClientHttp2Session {
-    return connectHttp2(this.url, { ...this.tls, settings }).on('error', () => undefined);
-  }
-
-  webSocket(path: string, protocols: string[] = [], options: ClientOptions = {}): WebSocket {
-    const url = `${this.url.replace('http', 'ws')}${path}`;
-    return new WebSocket(url, protocols, { ...this.tls, ...options });
-  }
-
-  /** Begins a request over HTTP/1.1, by default a POST. */
-  request(path: string, options: RequestOptions = {}): ClientRequest {
-    const begin = this.isSecure ? requestSecurely : request;
-    return begin(new URL(path, this.url), { method: 'POST', ...this.tls, ...options }).on('error', () => undefined);
-  }
-
-  /** A whole request, by default a POST if it has a body. Follows no redirect. */
-  async http(path: string, body?: string | Buffer, options: RequestOptions = {}) {
-    const sent = this.request(path, { method: body === undefined ? 'GET' : 'POST', ...options }).end(body);
-    const [response] = (await once(sent, 'response')) as [IncomingMessage];
-    return { status: response.statusCode ?? 0, headers: response.headers, text: await text(response) };
-  }
-
   async #hasItsRole(): Promise<boolean> {
     const { mode, memberId } = this.entrance.server;
     if (mode !== 'peer') return this.role === 'standby';
@@ -114,14 +75,8 @@ export class Way {
   /** Returns the servers' flags. */
   #makeCertificates(): string[] {
     const authority = new Authority(this.#machines.directory);
-    const [server, client] = [authority.sign('server'), authority.sign('alice')];
-    const read = (file: string): string => readFileSync(file, 'utf8');
-    this.tls = {
-      servername: 'localhost',
-      ca: read(authority.caFile),
-      cert: read(client.certFile),
-      key: read(client.keyFile),
-    };
+    const server = authority.sign('server');
+    this.tls = clientTls(authority);
     return [`--cert-file=${server.certFile}`, `--key-file=${server.keyFile}`, `--trusted-ca-file=${authority.caFile}`];
   }
 
