@@ -91,7 +91,7 @@ describe('a cluster secret', { timeout: 60_000 }, () => {
 describe.skipIf(lacks('openssl'))('the rotation in the manual', { tags: ['slow'], timeout: 180_000 }, () => {
   /** Runs the manual's commands, and returns the flag for each rollout. */
   function rollouts(): string[] {
-    const page = readFileSync(new URL('../../../docs/security.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../docs/reference/security.md', import.meta.url), 'utf8');
     const [, script = ''] = /### Rotate the secret.*?```sh\n(.*?)```/s.exec(page) ?? [];
     execFileSync('sh', ['-ec', script], { cwd: machines.directory });
     return [secretFlag('both-secrets'), secretFlag('new-secret')];

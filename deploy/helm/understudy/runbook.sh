@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Disaster recovery for a release of this chart: docs/kubernetes.md. Each command checks what it needs before it stops a
+# Disaster recovery for a release of this chart: docs/disasters.md. Each command checks what it needs before it stops a
 # pod, verifies before it deletes, and stops at the first error. After an error or an interrupt, run it again.
 # shellcheck disable=SC2016 # The $ in single quotes is jq's.
 set -euo pipefail

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these by task. values.schema.json refuses unknown names and values.
+# README.md and docs/kubernetes.md explain these. values.schema.json refuses unknown names and values.
 
 # 1 or 2 replicas have one voter, 3 or more have three; the other pods stand by. A change restarts no pod.
 replicas: 3
@@ -22,7 +22,7 @@ resources:
   limits: { memory: 1Gi }
 
 persistence:
-  # The quota of a new store is a quarter of it, at most 2 GiB. docs/kubernetes.md says how to enlarge volumes.
+  # The quota of a new cluster is a quarter of it, at most 2 GiB. README.md says how to enlarge volumes.
   size: 8Gi
   # Default: that of the Kubernetes cluster. It cannot change after the installation.
   storageClass: ""
@@ -88,13 +88,13 @@ ipv6: false
 # The policy of a new cluster; later, "ctl policy set" changes it. A pod that restarts keeps its vote for failoverAfter.
 policy:
   failoverAfter: 60s
-# More flags of the server, without dashes: { log-level: debug }. They override a new store's auto-compaction-retention (1h)
+# More flags of the server, without dashes: { log-level: debug }. They override a new cluster's auto-compaction-retention (1h)
 # and quota-backend-bytes.
 flags: {}
 # A new cluster refuses clients until "ctl migrate cutover" opens it.
 awaitMigration: false
 
-# The Helm revision that may restart pods even if that costs the quorum, or rename the store. A refused upgrade prints the number.
+# The Helm revision that may restart pods even if that costs the quorum, or rename the cluster. A refused upgrade prints the number.
 forceRollout: 0
 
 # How long a terminating pod may keep voting: until its vote has moved, or the quorum no longer needs it.

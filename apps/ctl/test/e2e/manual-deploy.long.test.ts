@@ -1,61 +1,99 @@
 // Runs the commands of the manual's pages on deployment, on machines with a network of their own.
-import { fileURLToPath } from 'node:url';
-import { lacks, ServerProcess } from '@understudy/testbed';
-import { expect, it } from 'vitest';
-import { describeManual, Operator, read } from './manual.js';
+import { type Block, expectOutput, lacks, ServerProcess } from '@understudy/testbed';
+import { expect, it, onTestFinished } from 'vitest';
+import { describeManual, Operator, read, START_VOTERS, threeVoters } from './manual.js';
+import { runProgram } from './processes.js';
 
-const KEYS = 100_000;
+const AS_ROOT = 'ctl --cacert ca.crt --user root:$(cat root.password)';
+const AT_ETCD = 'etcdctl --endpoints 10.0.0.4:2379';
+/** etcd's hash of the keys, and elapsed times. */
+const MIGRATION = { varies: [/hash \d+/, /[\d.]+ s\b/] };
 
-/** One entry for each key, so that the log is cut and a learner needs a snapshot. */
-const FILL = `
-  const { Client } = await import('./packages/client/src/index.ts');
-  const client = new Client({ endpoints: ['10.0.0.1', '10.0.0.2', '10.0.0.3'] }, { retry: 'at-least-once', timeoutMs: 60000 });
-  let next = 0;
-  const write = async () => { while (next < ${KEYS}) await client.put('key/' + next++, 'x'.repeat(100)); };
-  await Promise.all(Array.from({ length: 500 }, write));
-  await client.close();`;
+/** Starts etcd on machine `n`, with its data in `default.etcd` there, and waits until it serves. */
+async function startEtcd(operator: Operator, n: number): Promise<ServerProcess> {
+  const [url, peerUrl] = [2379, 2380].map((port) => `http://10.0.0.${n}:${port}`);
+  const home = (await operator.run(n, 'pwd')).trim();
+  const flags = [
+    ...[`--data-dir=${home}/default.etcd`, `--initial-cluster=default=${peerUrl}`],
+    ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`],
+    ...[`--listen-peer-urls=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
+  ];
+  const etcd = new ServerProcess('nsenter', [...operator.machines.on(n), 'etcd', ...flags]);
+  onTestFinished(async () => void (await etcd.end('SIGKILL')));
+  etcd.start();
+  await operator.sees(n, /is healthy/, `etcdctl --endpoints ${url} endpoint health 2>&1`);
+  return etcd;
+}
+
+/** Leaves `ctl migrate` running, as in a terminal of its own, during `next`, which must end it. */
+async function whileCopying(operator: Operator, copy: Block, next: () => Promise<unknown>): Promise<void> {
+  await operator.run(1, ': > migrate.log');
+  const copying = operator.attempt(1, `exec > migrate.log 2>&1\n${copy.commands}`);
+  await operator.sees(1, /In step/, 'cat migrate.log');
+  await expectOutput(copy, await operator.run(1, 'cat migrate.log'), MIGRATION);
+  await Promise.all([next(), copying]);
+}
 
 describeManual('deployment', () => {
-  it('sets up three machines, a learner that copies 100,000 keys and is promoted, and a standby', async () => {
-    const operator = await Operator.of(5);
+  it('sets up three voters and a standby', async () => {
+    const operator = await Operator.of(4);
     const next = read('machines.md');
-    await operator.follow(next());
-    expect(await operator.follow(next())).toMatch(/^OK\nCLUSTER\n/);
-
-    const node = [process.execPath, '--conditions=@understudy/source', '--import=tsx', '--input-type=module'];
-    const inRoot = ['env', `--chdir=${fileURLToPath(new URL('../../../..', import.meta.url))}`];
-    const fill = new ServerProcess('nsenter', [...operator.machines.on(1), ...inRoot, ...node, '-e', FILL]);
-    fill.start();
-    expect(await fill.exited(), fill.output).toEqual({ code: 0, signal: null });
-    expect(await operator.follow(next())).toBe('');
-    await operator.follow(next());
-    await operator.sees(4, /n4 +learner +in sync +0 +a +10\.0\.0\.4:2379/);
-    expect(operator.server(4).output).toMatch(/snapshot/);
-    const count = 'ctl --endpoints 10.0.0.4:2379 get key/ --prefix --consistency=s --count-only -w json';
-    expect(JSON.parse(await operator.run(2, count))).toMatchObject({ count: KEYS });
-
-    expect(await operator.follow(next())).toMatch(/^Member \w+ promoted/);
-    await operator.sees(1, /4 of 4 voters answer/);
-    await operator.server(2).end('SIGKILL');
-    await operator.sees(4, /3 of 4 voters answer/);
-    expect(await operator.run(4, 'ctl put hello again')).toBe('OK\n');
-
-    await operator.follow(next());
-    await operator.sees(5, /n5 +\w+ .* 10\.0\.0\.5:2379/);
-    expect(await operator.run(5, 'ctl get hello')).toBe('hello\nagain\n');
+    for (const block of [next(), next(), next(), next()]) await operator.follow(block);
+    expect(await operator.run(4, 'ctl get hello')).toBe('hello\nworld\n');
   });
 
-  it.skipIf(lacks('openssl'))('enables TLS and authentication', async () => {
-    const operator = await Operator.of(3);
+  it.skipIf(lacks('openssl'))('sets up voters, a standby and a learner with TLS and authentication', async () => {
+    const operator = await Operator.of(5);
     const next = read('security.md');
-    await operator.follow(next());
-    await operator.follow(next());
-    expect(await operator.follow(next())).toContain('Authentication Enabled');
-    expect(await operator.follow(next())).toBe('OK\napp/greeting\nhello\n');
+    for (const block of [next(), next(), next(), next()]) await operator.follow(block);
 
-    const refusal = async (flags: string) => (await operator.attempt(1, `ctl ${flags} put other x`)).stderr;
-    expect(await refusal('--cacert ca.crt --user app:$(cat app.password)')).toContain('permission denied');
-    expect(await refusal('--cacert ca.crt')).toContain('user name is empty');
-    expect(await refusal('--cacert ca.crt --endpoints 10.0.0.3:2379 --user root:$(cat root.password)')).toBe('');
+    const refusal = async (ctl: string) => (await operator.attempt(1, `${ctl} put other x`)).stderr;
+    expect(await refusal('ctl --cacert ca.crt --user app:$(cat app.password)')).toContain('permission denied');
+    expect(await refusal('ctl --cacert ca.crt')).toContain('user name is empty');
+    expect(await refusal(`${AS_ROOT} --endpoints 10.0.0.3:2379`)).toBe('');
+
+    const [startStandby, status, addLearner, startLearner, promote] = [next(), next(), next(), next(), next()];
+    for (const block of [startStandby, status, addLearner, startLearner]) await operator.follow(block);
+    await operator.sees(1, /n5 +learner +in sync/, `${AS_ROOT} status`);
+    await operator.follow(promote, { repeat: true });
+    await operator.sees(1, /4 of 4 voters answer/, `${AS_ROOT} status`);
+    for (const n of [4, 5]) {
+      await operator.sees(1, /^hello$/m, `${AS_ROOT} --endpoints 10.0.0.${n}:2379 get app/greeting`);
+    }
+  });
+
+  it.skipIf(lacks('etcd', 'etcdctl'))('migrates a running etcd, after an abort', async () => {
+    const operator = await Operator.of(4);
+    const next = read('move-from-etcd.md', 'Move a running etcd');
+    const [copy, cutOver, abort] = [next(), next(), next()];
+    const etcd = await startEtcd(operator, 4);
+    await operator.run(1, `${AT_ETCD} put hello world; echo kill ${etcd.pid} > stop-etcd.sh`);
+    await operator.follow(`${START_VOTERS.trimEnd()} --await-migration`);
+
+    await whileCopying(operator, copy, () => operator.follow(abort));
+    await whileCopying(operator, copy, () => operator.follow(cutOver, MIGRATION));
+    await operator.sees(3, /^hello\nworld\n/, 'ctl get hello');
+  });
+
+  it.skipIf(lacks('etcd', 'etcdctl'))('migrates a snapshot of etcd', async () => {
+    const operator = await Operator.of(4);
+    const next = read('move-from-etcd.md', 'Move a snapshot');
+    await startEtcd(operator, 4);
+    await operator.run(1, `${AT_ETCD} put hello world`);
+    await operator.follow(next());
+    await operator.follow(next());
+    await operator.follow(START_VOTERS);
+    await operator.sees(1, /3 of 3 voters answer/);
+    expect(await operator.run(3, 'ctl get hello')).toBe('hello\nworld\n');
+  });
+
+  it.skipIf(lacks('etcd', 'etcdctl'))('migrates back to etcd', async ({ skip }) => {
+    if ((await runProgram('etcd', ['--version'])).stdout.includes('Version: 3.4')) skip('etcd 3.4 has no etcdutl');
+    const operator = await threeVoters();
+    const next = read('move-from-etcd.md', 'Move back');
+    await operator.follow(next());
+    await operator.server(1).stop();
+    await startEtcd(operator, 1);
+    expect(await operator.run(1, 'etcdctl --endpoints 10.0.0.1:2379 get hello')).toBe('hello\nworld\n');
   });
 });

@@ -9,7 +9,7 @@ const NOBODY = 'user name is empty';
 describeApis([], (api, way) => {
   const { call, must } = api;
   const { begin, refusal, removeUsers, tokenOf } = usersAt(api, way);
-  /** In every role, as `docs/security.md` says. */
+  /** In every role, as `docs/reference/security.md` says. */
   const isStatusOpen = api.protocol === 'WebSocket';
   afterEach(removeUsers);
 
