@@ -1,4 +1,4 @@
-// The figures of the console in docs/reference/benchmarks.md.
+// The figures of the console in tools/bench/README.md.
 import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { lacks, slowness, type TestCluster, waitUntil } from '@understudy/testbed';
