@@ -1,7 +1,7 @@
 /**
  * The figures of etcd's learner design on real processes: what a new member, a partition and a mistaken add do to a
- * cluster. The outcome is the one that the figure shows with learners, or better; docs/members.md
- * lists the outcomes.
+ * cluster. The outcome is the one that the figure shows with learners, or better; docs/reference/ladder.md
+ * has the rules.
  */
 import { Client } from '@understudy/client';
 import { AddedRole, LadderService } from '@understudy/protocol';
