@@ -9,7 +9,7 @@
 {{- include "understudy.MiB" .Values.resources.limits.memory -}}
 {{- end -}}
 
-{{/* A volume needs three times the quota and 100 MiB (docs/sizing.md). From 16 MiB to the server's default of 2 GiB. */}}
+{{/* A volume needs three times the quota and 100 MiB (docs/reference/sizing.md). From 16 MiB to the server's default of 2 GiB. */}}
 {{- define "understudy.quotaBytes" -}}
 {{- $volume := include "understudy.MiB" .Values.persistence.size | int -}}
 {{- min 2048 (div $volume 4) (div (sub $volume 100) 3) | max 16 | mul 1048576 -}}
