@@ -44,7 +44,7 @@ test('if no new segment can be created, the log fails before the current one gro
   const noFiles = new Error('EMFILE');
   const device = new MemorySegments(new SegmentMedium(new Uint8Array(8)));
   device.make = (_segment, _bytes, done) => done(noFiles);
-  const sizes = { firstBytes: 100, maxBytes: 800 };
+  const sizes = { firstBytes: 100, maxBytes: 800, largeFrameBytes: Number.POSITIVE_INFINITY };
   const sequence = new SegmentSequence(
     device,
     { segments: [{ segment: 1, bytes: 800 }], segment: 1, end: 0, sizes },

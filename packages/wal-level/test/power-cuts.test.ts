@@ -3,7 +3,7 @@ import { completed, MemoryDisk, MemoryFiles, MemoryMedium } from '@understudy/st
 import { describe, expect, test } from 'vitest';
 import { type Scheduler, type WalEngine, WalLevel, type WalLevelOptions } from '../src/index.js';
 import { entryKey } from '../src/records/keys.js';
-import { appendOf, entriesFrom, MEMBER } from './memory-log.js';
+import { appendOf, entriesFrom, MEMBER, writeOf } from './memory-log.js';
 import { append, compact, ENGINES, readWholeLog } from './wal-directory.js';
 
 const directory = '/wal';
@@ -105,6 +105,49 @@ describe.each(ENGINES)('a power cut at any step, with %s,', (engine) => {
     );
     expect(engines.size).toBe(2);
   });
+});
+
+test('a power cut at any step loses no large entry, in segments that began empty or are reused', {
+  tags: 'campaign',
+}, async () => {
+  const entries = entriesFrom(1, 24, 1, 450_000);
+  const seen = { empty: false, spare: false };
+  let acknowledged = 0;
+  const work = async (open: Open): Promise<void> => {
+    const log = await open({ engine: 'segments' });
+    for (const entry of entries) {
+      await append(log, writeOf({ entries: [entry], hardState: { term: 1, vote: 0, commit: entry.index } }));
+      acknowledged = entry.index;
+      if (acknowledged % 6 === 0) await compact(log, acknowledged - 1);
+    }
+  };
+  await atEachStep(new MemoryFiles(), work, async (open, files) => {
+    const disk = new MemoryDisk({ files });
+    for (const name of await disk.list(`${directory}/segments`)) {
+      seen.spare ||= name.startsWith('spare');
+      seen.empty ||= (await disk.read(`${directory}/segments/${name}`))?.length === 0;
+    }
+    const log = await open({ engine: 'segments' });
+    expect(log.recovering).toBeNull();
+    expect(log.lastIndex()).toBeGreaterThanOrEqual(acknowledged);
+    // The log goes on behind a torn frame.
+    const lastIndex = Math.min(log.lastIndex() + 1, entries.length);
+    await append(
+      log,
+      writeOf({
+        entries: entries.slice(log.lastIndex(), lastIndex),
+        hardState: { term: 1, vote: 0, commit: lastIndex },
+      }),
+    );
+    await completed((done) => log.close(done));
+    const found = await readWholeLog(await open());
+    expect(found.at(-1)?.index).toBe(lastIndex);
+    expect(found.every(({ index, data }) => Buffer.compare(data, entries[index - 1]?.data as Uint8Array) === 0)).toBe(
+      true,
+    );
+    acknowledged = 0;
+  });
+  expect(seen).toEqual({ empty: true, spare: true });
 });
 
 test('the entries that a recovery has deleted from LevelDB do not come back after a power cut', async () => {

@@ -7,8 +7,13 @@ import { ManualSegments } from './manual-segments.js';
 function sequenceOf({ last = 1, segment = 1, end = 0 }): { device: ManualSegments; sequence: SegmentSequence } {
   const device = new ManualSegments();
   const segments = Array.from({ length: last }, (_, at) => ({ segment: at + 1, bytes: 100 }));
-  const sizes = { firstBytes: 100, maxBytes: 800 };
+  const sizes = { firstBytes: 100, maxBytes: 800, largeFrameBytes: 90 };
   return { device, sequence: new SegmentSequence(device, { segments, segment, end, sizes }, () => {}) };
+}
+
+function write(sequence: SegmentSequence, frameBytes: number): void {
+  sequence.place(frameBytes);
+  sequence.advance(frameBytes);
 }
 
 test.each([
@@ -28,6 +33,23 @@ describe('the next segment', () => {
     expect([device.calls, sequence.idle]).toEqual([[], true]);
     sequence.advance(1);
     expect([device.calls, sequence.idle]).toEqual([['make 3 of 200'], false]);
+  });
+
+  test.each([
+    ['is made at once and without zeros after a segment of large frames', [100], ['make 3 of 0']],
+    ['is not made early after one large frame among small ones', [90, 5, 5], []],
+  ])('%s', (_title, frames, calls) => {
+    const { device, sequence } = sequenceOf({ last: 2 });
+    for (const bytes of [...frames, 1]) write(sequence, bytes);
+    expect(device.calls).toEqual(calls);
+  });
+
+  test('gets its zeros again after a segment of small frames', () => {
+    const { device, sequence } = sequenceOf({ last: 2 });
+    for (const bytes of [100, 50, 50]) write(sequence, bytes);
+    device.end('make 3 of 0');
+    for (const bytes of [50, 50, 50]) write(sequence, bytes);
+    expect([device.calls, sequence.newest]).toEqual([['make 3 of 0', 'make 4 of 400'], 3]);
   });
 
   test('is retried at the minimum size after a failed allocation; the one after it grows again', () => {

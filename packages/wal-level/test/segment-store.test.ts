@@ -18,7 +18,7 @@ function newStore() {
   const mark = new Uint8Array(8).fill(7);
   const scanned = new SegmentScan(mark).finish();
   const segments = [1, 2].map((segment) => ({ segment, bytes: 1000 }));
-  const sizes = { firstBytes: 1000, maxBytes: 1000 };
+  const sizes = { firstBytes: 1000, maxBytes: 1000, largeFrameBytes: Number.POSITIVE_INFINITY };
   const store = new SegmentStore({ device, defer: queueMicrotask }, { mark, scanned, segments, sizes });
   const begin = (...writes: StoreWrite[]) => completed((done) => store.batch(writes, { sync: true }, done));
   return {

@@ -195,7 +195,7 @@ describe('the files of a log', () => {
 });
 
 test('without disk space for a large segment, the next one is small', () => {
-  const sizes = { firstBytes: 100, maxBytes: 800 };
+  const sizes = { firstBytes: 100, maxBytes: 800, largeFrameBytes: Number.POSITIVE_INFINITY };
   const made: number[] = [];
   const device = new MemorySegments(new SegmentMedium(new Uint8Array(8)));
   device.make = (_segment, bytes, done) => {

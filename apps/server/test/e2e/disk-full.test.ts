@@ -54,53 +54,61 @@ async function fill(path: string): Promise<void> {
 }
 
 describe.skipIf(obstacle !== null)('a full disk', () => {
-  it('ends the server, which starts again from its ballast and takes writes once there is room', async () => {
-    cluster = await TestCluster.prepare({ voters: 1, flags: [`--ballast-bytes=${BALLAST_BYTES}`] });
-    await mountSmall(cluster.directory);
-    const { clientUrl: url, dataDir, process } = cluster.members[0] as (typeof cluster.members)[0];
-    const ballast = join(dataDir, 'ballast');
-    const ballastBytes = async (): Promise<number> => (await stat(ballast).catch(() => null))?.size ?? 0;
-    const put = (key: string) => jsonCall(url, '/v3/kv/put', { key: base64(key), value: base64('x'.repeat(50_000)) });
-    process.start();
-    await process.answers(`${url}/health`);
-    await waitUntil('the ballast is there', async () => (await ballastBytes()) === BALLAST_BYTES);
+  it.each([
+    { segment: 'filled with zeros', earlierPuts: 0 },
+    { segment: 'growing', earlierPuts: 50 },
+  ])(
+    'ends a server whose segment is $segment; it starts again from its ballast and takes writes once there is room',
+    async ({ earlierPuts }) => {
+      cluster = await TestCluster.prepare({ voters: 1, flags: [`--ballast-bytes=${BALLAST_BYTES}`] });
+      await mountSmall(cluster.directory);
+      const { clientUrl: url, dataDir, process } = cluster.members[0] as (typeof cluster.members)[0];
+      const ballast = join(dataDir, 'ballast');
+      const ballastBytes = async (): Promise<number> => (await stat(ballast).catch(() => null))?.size ?? 0;
+      const put = (key: string) => jsonCall(url, '/v3/kv/put', { key: base64(key), value: base64('x'.repeat(50_000)) });
+      process.start();
+      await process.answers(`${url}/health`);
+      await waitUntil('the ballast is there', async () => (await ballastBytes()) === BALLAST_BYTES);
 
-    const filler = join(cluster.directory, 'filler');
-    await fill(filler);
-    const acknowledged: string[] = [];
-    for (let i = 0; process.running; i += 1) {
-      const { status } = await put(`key/${i}`).catch(() => ({ status: 0 }));
-      if (status === 200) acknowledged.push(`key/${i}`);
-    }
-    expect(await process.exited()).toMatchObject({ code: 1 });
-    expect(process.output).toMatch(/the disk of \S+ is full, and this member stops; the ballast is released/);
-    expect(await ballastBytes()).toBe(0);
+      const filler = join(cluster.directory, 'filler');
+      const acknowledged = Array.from({ length: earlierPuts }, (_, i) => `earlier/${i}`);
+      for (const key of acknowledged) expect((await put(key)).status).toBe(200);
+      await fill(filler);
+      for (let i = 0; process.running; i += 1) {
+        const { status } = await put(`key/${i}`).catch(() => ({ status: 0 }));
+        if (status === 200) acknowledged.push(`key/${i}`);
+      }
+      expect(await process.exited()).toMatchObject({ code: 1 });
+      expect(process.output).toMatch(/the disk of \S+ is full, and this member stops; the ballast is released/);
+      expect(await ballastBytes()).toBe(0);
 
-    // Other files use the disk too: what is left is enough to start, but not for the ballast.
-    process.start();
-    await process.answers(`${url}/livez`, 60_000);
-    let said = '';
-    await waitUntil(
-      'it says what is missing',
-      async () => {
-        said = await (await fetch(`${url}/health`)).text();
-        return said.includes('DISK NOSPACE');
-      },
-      60_000,
-    ).catch((error: Error) => {
-      throw new Error(`${error.message}; it says ${said}\n${process.output}`);
-    });
-    expect((await put('more')).body).toMatchObject({ error: 'etcdserver: mvcc: database space exceeded' });
-    for (const key of acknowledged) {
-      const { body } = await jsonCall(url, '/v3/kv/range', { key: base64(key), keys_only: true });
-      expect({ key, count: body['count'] }).toEqual({ key, count: '1' });
-    }
+      // Other files use the disk too: what is left is enough to start, but not for the ballast.
+      process.start();
+      await process.answers(`${url}/livez`, 60_000);
+      let said = '';
+      await waitUntil(
+        'it says what is missing',
+        async () => {
+          said = await (await fetch(`${url}/health`)).text();
+          return said.includes('DISK NOSPACE');
+        },
+        60_000,
+      ).catch((error: Error) => {
+        throw new Error(`${error.message}; it says ${said}\n${process.output}`);
+      });
+      expect((await put('more')).body).toMatchObject({ error: 'etcdserver: mvcc: database space exceeded' });
+      for (const key of acknowledged) {
+        const { body } = await jsonCall(url, '/v3/kv/range', { key: base64(key), keys_only: true });
+        expect({ key, count: body['count'] }).toEqual({ key, count: '1' });
+      }
 
-    await rm(filler);
-    await process.answers(`${url}/health`, 60_000);
-    expect((await put('more')).status).toBe(200);
-    expect(await ballastBytes()).toBe(BALLAST_BYTES);
-  }, 240_000);
+      await rm(filler);
+      await process.answers(`${url}/health`, 60_000);
+      expect((await put('more')).status).toBe(200);
+      expect(await ballastBytes()).toBe(BALLAST_BYTES);
+    },
+    240_000,
+  );
 
   it('makes a shutdown exit with 1 if there is no free space for the last flush', async () => {
     cluster = await TestCluster.prepare({ voters: 1, flags: [`--ballast-bytes=${BALLAST_BYTES}`] });

@@ -32,7 +32,7 @@ export function readSegmentName(name: string): SegmentName | null {
 
 interface OpenSegment {
   readonly file: LogFile;
-  /** The length of the file. */
+  /** The length of the file. A file that is used again may be shorter. */
   bytes: number;
   reads: number;
   /** Closes the file after the last running read. Once it is set, no read begins. */
@@ -46,7 +46,7 @@ export interface DiskSegmentsDeps {
 export interface DiskSegmentsOptions {
   readonly folder: string;
   readonly mark: string;
-  /** Only files of this size are kept for later segments. */
+  /** Only files of this size, or of more than half of it, are kept for later segments. */
   readonly spareBytes: number;
   readonly readOnly: boolean;
 }
@@ -116,10 +116,11 @@ export class DiskSegments implements SegmentDevice {
 
   async #make(segment: number, bytes: number): Promise<void> {
     const path = this.#path(segment);
-    const spare = bytes === this.#options.spareBytes ? this.#spares.pop() : undefined;
+    const { folder, spareBytes } = this.#options;
+    const spare = bytes === 0 || bytes === spareBytes ? this.#spares.pop() : undefined;
     if (spare === undefined) await this.#disk.allocate(path, bytes);
-    else await this.#disk.rename(join(this.#options.folder, spare), path);
-    return this.open(segment, bytes);
+    else await this.#disk.rename(join(folder, spare), path);
+    return this.open(segment, spare === undefined ? bytes : spareBytes);
   }
 
   async #remove(segment: number): Promise<void> {
@@ -127,9 +128,11 @@ export class DiskSegments implements SegmentDevice {
     this.#open.delete(segment);
     await closed(open);
     const path = this.#path(segment);
-    if (open.bytes !== this.#options.spareBytes || !(await this.#wantsSpare())) return this.#disk.remove(path);
+    const { folder, spareBytes } = this.#options;
+    const isReusable = open.bytes > spareBytes / 2 && open.bytes <= spareBytes;
+    if (!isReusable || !(await this.#wantsSpare())) return this.#disk.remove(path);
     const spare = `spare-${segment}`;
-    await this.#disk.rename(path, join(this.#options.folder, spare));
+    await this.#disk.rename(path, join(folder, spare));
     this.#spares.push(spare);
   }
 

@@ -7,7 +7,7 @@ import { DiskSegments, readSegmentName, type SegmentName, segmentFile } from './
 import { type ScannedSegments, SegmentScan, type WrittenFrame } from './segment-scan.js';
 import { SegmentStore } from './segment-store.js';
 
-const SIZES = { firstBytes: 256 * 1024, maxBytes: 2 * 1024 * 1024 };
+const SIZES = { firstBytes: 256 * 1024, maxBytes: 2 * 1024 * 1024, largeFrameBytes: 32 * 1024 };
 
 export interface OpenSegmentsDeps {
   readonly disk: Disk;

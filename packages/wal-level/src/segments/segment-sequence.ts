@@ -1,6 +1,9 @@
 /**
  * The segments of a log in their order: where the next frame goes, the segment after that one, and the removal of the
  * oldest. The next segment is made before it is needed, so that no write waits for it.
+ *
+ * A new segment is filled with zeros, which makes small writes faster. After a segment of large frames, the zeros would
+ * only double the bytes written, so new segments begin as empty files.
  */
 import type { SegmentDevice } from './segment-device.js';
 
@@ -18,6 +21,8 @@ export interface SegmentSize {
 export interface SegmentSizes {
   readonly firstBytes: number;
   readonly maxBytes: number;
+  /** The frames of a segment count as large if they have this length on average. */
+  readonly largeFrameBytes: number;
 }
 
 export interface SegmentSequenceStart {
@@ -40,6 +45,11 @@ export class SegmentSequence {
   #next: SegmentSize | null;
   // Once the present segment is filled up to here, the next one is made.
   #makeAt: number;
+  // What this process has written to the present segment.
+  #frames = 0;
+  #frameBytes = 0;
+  // Whether the segment before the present one had large frames.
+  #hadLargeFrames = false;
   #making = false;
   // The last attempt to make a segment failed.
   #lacksRoom = false;
@@ -84,19 +94,15 @@ export class SegmentSequence {
   /** The place of the next frame. A frame that is longer than a segment makes its file longer. */
   place(frameBytes: number): { readonly segment: number; readonly position: number } {
     const next = this.#next;
-    if (this.#end > 0 && this.#end + frameBytes > this.#written.bytes && next !== null) {
-      this.#segments = [...this.#segments, next.segment];
-      this.#written = next;
-      this.#makeAt = next.bytes * MAKE_AT;
-      this.#end = 0;
-      this.#next = null;
-    }
+    if (this.#end > 0 && this.#end + frameBytes > this.#written.bytes && next !== null) this.#begin(next);
     return { segment: this.#written.segment, position: this.#end };
   }
 
   /** The frame is on the disk. */
   advance(frameBytes: number): void {
     this.#end += frameBytes;
+    this.#frames += 1;
+    this.#frameBytes += frameBytes;
     if (this.#end >= this.#makeAt && this.#next === null && !this.#making && !this.#stopped) this.#makeNext();
   }
 
@@ -119,13 +125,25 @@ export class SegmentSequence {
     this.#stopped = true;
   }
 
+  #begin(next: SegmentSize): void {
+    this.#hadLargeFrames = this.#frames > 0 && this.#frameBytes >= this.#frames * this.#sizes.largeFrameBytes;
+    this.#frames = 0;
+    this.#frameBytes = 0;
+    this.#segments = [...this.#segments, next.segment];
+    this.#written = next;
+    // A few large frames fill a segment, so its successor is needed soon.
+    this.#makeAt = this.#hadLargeFrames ? 0 : next.bytes * MAKE_AT;
+    this.#end = 0;
+    this.#next = null;
+  }
+
   #makeNext(): void {
     this.#making = true;
     const segment = this.#written.segment + 1;
     const { firstBytes, maxBytes } = this.#sizes;
     // The file of the present one may have been cut.
     const bytes = this.#lacksRoom ? firstBytes : Math.min(maxBytes, Math.max(firstBytes, 2 * this.#written.bytes));
-    this.#device.make(segment, bytes, (error) => {
+    this.#device.make(segment, this.#hadLargeFrames ? 0 : bytes, (error) => {
       this.#making = false;
       this.#lacksRoom = error !== null;
       if (error === null) this.#next = { segment, bytes };

@@ -16,7 +16,7 @@ interface RunningWrite {
 }
 
 /** Small, so that a short log has several. */
-const SIZES = { firstBytes: 4096, maxBytes: 16 * 1024 };
+const SIZES = { firstBytes: 4096, maxBytes: 16 * 1024, largeFrameBytes: 2048 };
 
 /** The simulated disk of a log's segments. It outlives a simulated process. */
 export class SegmentMedium {
