@@ -9,6 +9,10 @@ const TABLES = buildTables();
 /** From this length on, the copy that shortening needs is worth its cost. */
 const LONG_BYTES = 512;
 
+/** Element k is what 2^k more bytes multiply a checksum by. The highest bit stands for x^0, so the first one is x^8. */
+const SHIFTS = new Int32Array(32).fill(1 << 23);
+for (let k = 1; k < SHIFTS.length; k++) SHIFTS[k] = multiply(SHIFTS[k - 1] as number, SHIFTS[k - 1] as number);
+
 /** Undefined until the first long input. */
 let shortener: Shortener | null | undefined;
 
@@ -34,6 +38,25 @@ function buildTables(): Int32Array {
 export function crc32c(bytes: Uint8Array, seed = 0, from = 0, to = bytes.length): number {
   const isLong = to - from >= LONG_BYTES && to <= bytes.length;
   return ~(isLong ? overLong(~seed, bytes, from, to) : overBytes(~seed, bytes, from, to)) >>> 0;
+}
+
+/** The checksum of two inputs in a row, computed from their own checksums and the length of the second. */
+export function joinCrc32c(first: number, second: number, secondBytes: number): number {
+  let shifted = first | 0;
+  for (let k = 0, rest = secondBytes; rest !== 0; k++, rest >>>= 1) {
+    if ((rest & 1) !== 0) shifted = multiply(shifted, SHIFTS[k] as number);
+  }
+  return (shifted ^ second) >>> 0;
+}
+
+/** The product of two polynomials, modulo that of the checksum. */
+function multiply(a: number, b: number): number {
+  let product = 0;
+  for (let bits = a, term = b; bits !== 0; bits <<= 1) {
+    product ^= term & (bits >> 31);
+    term = (term >>> 1) ^ (POLYNOMIAL & -(term & 1));
+  }
+  return product;
 }
 
 function overLong(before: number, bytes: Uint8Array, from: number, to: number): number {

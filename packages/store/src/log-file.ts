@@ -2,7 +2,7 @@
  * Files for logs on the system's disk. With O_DSYNC, a write and its sync are one call. In a file that has its place on
  * the disk already, a write changes no metadata, so it takes half the time of an append.
  */
-import { close, constants, fdatasync, ftruncate, open, read, readSync, write } from 'node:fs';
+import { close, constants, fdatasync, ftruncate, open, read, readSync, write, writev } from 'node:fs';
 import { type FileHandle, open as openHandle, rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { LogFile } from './disk.js';
@@ -18,10 +18,16 @@ const ROUND_BYTES = 8 * PIECE.length;
 /** So that little is left for the next sync of any other file. */
 const SYNCED_BYTES = 1024 * 1024;
 
+/** The system's limit for one call. More parts would take several calls, each with a sync. */
+const MAX_PARTS = 1024;
+
 const openDescriptor = promisify(open);
 
 /** Elsewhere, the flag has no effect or does not reach the disk. */
 const SYNCS_WRITES = process.platform === 'linux';
+
+/** The descriptor behind each `write` that `openLogFile` has made. A wrapper that replaces `write` is not found here. */
+const descriptors = new WeakMap<LogFile['write'], number>();
 
 /** If the disk has no room for the file, nothing of it stays: others may need the last free blocks. */
 export async function allocateFile(path: string, length: number, mode: number): Promise<void> {
@@ -60,7 +66,7 @@ export async function openLogFile(
 ): Promise<LogFile> {
   const writing = constants.O_RDWR | (SYNCS_WRITES ? constants.O_DSYNC : 0);
   const descriptor = await openDescriptor(path, readOnly ? constants.O_RDONLY : writing);
-  return {
+  const file: LogFile = {
     write: (position, bytes, done) => writeAll(descriptor, position, bytes, done),
     readSync(position, length) {
       const bytes = Buffer.allocUnsafe(length);
@@ -77,6 +83,25 @@ export async function openLogFile(
     },
     close: (done) => close(descriptor, (error) => done(error ?? null)),
   };
+  descriptors.set(file.write, descriptor);
+  return file;
+}
+
+/** Like `file.write`, for bytes in several parts. A file of the system takes them without a copy. */
+export function writeParts(file: LogFile, position: number, parts: readonly Uint8Array[], done: Done): void {
+  const descriptor = descriptors.get(file.write);
+  if (parts.length === 1) file.write(position, parts[0] as Uint8Array, done);
+  else if (descriptor === undefined || parts.length > MAX_PARTS) file.write(position, Buffer.concat(parts), done);
+  else writeVector(descriptor, position, parts, done);
+}
+
+function writeVector(descriptor: number, position: number, parts: readonly Uint8Array[], done: Done): void {
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  writev(descriptor, parts, position, (error, written) => {
+    if (error !== null) done(error);
+    else if (written < length) writeAll(descriptor, position + written, Buffer.concat(parts).subarray(written), done);
+    else finishWrite(descriptor, done);
+  });
 }
 
 function writeAll(descriptor: number, position: number, bytes: Uint8Array, done: Done): void {
@@ -84,7 +109,11 @@ function writeAll(descriptor: number, position: number, bytes: Uint8Array, done:
     if (error !== null) done(error);
     // The system may write a part, for example of a very large batch, or if the disk is nearly full.
     else if (written < bytes.length) writeAll(descriptor, position + written, bytes.subarray(written), done);
-    else if (SYNCS_WRITES) done(null);
-    else fdatasync(descriptor, done);
+    else finishWrite(descriptor, done);
   });
+}
+
+function finishWrite(descriptor: number, done: Done): void {
+  if (SYNCS_WRITES) done(null);
+  else fdatasync(descriptor, done);
 }

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Shortener } from '../src/crc32c-shortener.js';
 import { crc32c } from '../src/index.js';
+import { joinCrc32c } from '../src/internal/index.js';
 
 /** The definition, one bit a step. */
 function bitwise(bytes: Uint8Array): number {
@@ -64,3 +65,11 @@ test('a process without WebAssembly gets the same checksums', async () => {
   expect(Shortener.create()).toBeNull();
   expect(fresh.crc32c(LONG)).toBe(bitwise(LONG));
 });
+
+test.each([0, 1, 255, 3072, 65_536, 2 ** 25 - 1])(
+  'two checksums join to that of both inputs, if the second has %i bytes',
+  (length) => {
+    const [first, second] = [Buffer.from('first'), Buffer.alloc(length, 'second')];
+    expect(joinCrc32c(crc32c(first), crc32c(second), length)).toBe(crc32c(second, crc32c(first)));
+  },
+);

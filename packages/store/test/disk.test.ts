@@ -2,8 +2,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 import { makeScratchDirectory, systemDisk } from '../src/index.js';
+import { writeParts } from '../src/internal/index.js';
 import { completed, diskCases, MemoryDisk, StepQueue, writeBatch } from '../src/testing/index.js';
 
 const scratch = await makeScratchDirectory('understudy-disk');
@@ -87,12 +88,41 @@ test('a power cut during a write to a log leaves a part of it, and all earlier o
   expect([...((await plain.read('/log')) ?? [])]).toEqual([1, 1, 2, 2, 0, 0, 0, 0]);
 });
 
-test.skipIf(process.platform === 'win32')('a file that could not be allocated leaves nothing on the disk', async () => {
-  const path = join(scratch.path, 'too-large');
-  const script = join(import.meta.dirname, 'allocate.ts');
+/** Lets a script write a megabyte to `path`, in a process whose files must be smaller. Resolves with its output. */
+async function withSmallFiles(name: string, path: string): Promise<string> {
+  const script = join(import.meta.dirname, name);
   const node = [process.execPath, '--import', import.meta.resolve('tsx'), '--conditions=@understudy/source', script];
   const limited = ['-c', 'ulimit -f 200; exec "$@"', 'sh', ...node, path, '1000000'];
-  const { stdout } = await promisify(execFile)('sh', limited);
-  expect(stdout).toBe('EFBIG');
+  return (await promisify(execFile)('sh', limited)).stdout;
+}
+
+test.skipIf(process.platform === 'win32')('a file that could not be allocated leaves nothing on the disk', async () => {
+  expect(await withSmallFiles('allocate.ts', join(scratch.path, 'too-large'))).toBe('EFBIG');
   expect(await systemDisk.list(scratch.path)).not.toContain('too-large');
+});
+
+describe('a write in parts', () => {
+  test.each([1, 3, 1024, 1025])('puts %i parts into the file in order', async (count) => {
+    const path = join(scratch.path, `parts-${count}`);
+    const parts = Array.from({ length: count }, (_, at) => Buffer.from(`part ${at};`));
+    await systemDisk.write(path, 'head', { sync: false });
+    const file = await systemDisk.openLog(path);
+    await completed((done) => writeParts(file, 4, parts, done));
+    await completed(file.close);
+    expect(String(await systemDisk.read(path))).toBe(`head${parts.join('')}`);
+  });
+
+  test('does not bypass a wrapper of the file', async () => {
+    const path = join(scratch.path, 'wrapped');
+    await systemDisk.allocate(path, 0);
+    const file = await systemDisk.openLog(path);
+    const write = vi.fn(file.write);
+    await completed((done) => writeParts({ ...file, write }, 0, [Buffer.from('a'), Buffer.from('b')], done));
+    await completed(file.close);
+    expect(String(write.mock.lastCall?.[1])).toBe('ab');
+  });
+
+  test.skipIf(process.platform === 'win32')('fails if the disk takes only its beginning', async () => {
+    expect(await withSmallFiles('write-parts.ts', join(scratch.path, 'cut'))).toBe('EFBIG');
+  });
 });

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Disk, type LogFile, systemDisk } from '@understudy/store';
 import { completed } from '@understudy/store/testing';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { WalLevel } from '../src/index.js';
 import { DiskSegments } from '../src/segments/disk-segments.js';
 import { filesOf } from './closed-log.js';
@@ -56,6 +56,27 @@ test('a segment file that grew for a large write is not reused', async () => {
   await completed((done) => segments.write(2, 0, new Uint8Array(101), done));
   for (const segment of [1, 2]) await completed((done) => segments.remove(segment, done));
   expect(await readdir(options.folder)).toEqual(['spare-1']);
+});
+
+test('a segment that began empty is reused if it has grown to most of the usual size', async () => {
+  const options = { folder: await temporaryDirectory(), mark: '0'.repeat(16), spareBytes: 100, readOnly: false };
+  const segments = new DiskSegments({ disk: systemDisk }, options);
+  for (const segment of [1, 2]) await completed((done) => segments.make(segment, 0, done));
+  await completed((done) => segments.writeParts(1, 0, [new Uint8Array(50), new Uint8Array(1)], done));
+  await completed((done) => segments.write(2, 0, new Uint8Array(50), done));
+  for (const segment of [1, 2]) await completed((done) => segments.remove(segment, done));
+  expect(await readdir(options.folder)).toEqual(['spare-1']);
+  await completed((done) => segments.make(3, 0, done));
+  expect(await readdir(options.folder)).toEqual([segments.nameOf(3)]);
+  await segments.closeFiles();
+});
+
+test('the data of a long entry reaches its file without a copy', async () => {
+  const writeParts = vi.spyOn(DiskSegments.prototype, 'writeParts');
+  onTestFinished(() => writeParts.mockRestore());
+  const entries = entriesFrom(1, 1, 1, 3000);
+  await append(await openLog(await temporaryDirectory(), { engine: 'segments' }), writeOf({ entries }));
+  expect(writeParts.mock.lastCall?.[2][1]).toBe(entries[0]?.data);
 });
 
 test('open rewrites the data that it accepts from a failed write', async () => {

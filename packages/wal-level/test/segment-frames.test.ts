@@ -1,5 +1,6 @@
 /** The frames of segments: their bytes, which of them count, and where a scan finds the end of the log. */
 import { crc32c } from '@understudy/store';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { entryKey, SNAPSHOT_KEY, STATE_KEY } from '../src/records/keys.js';
 import { type FrameWrite, frameBytes, readFrame, writeFrame } from '../src/segments/frame.js';
@@ -152,4 +153,23 @@ describe('the records of segments', () => {
     const { records } = scanOf({ 4: [frameOf(1, [put(older)])], 5: [frameOf(2, [put(newer)])] });
     expect(records.oldestSegment(6)).toBe(4);
   });
+});
+
+test('a frame has the same bytes whether or not its records are split', () => {
+  const record = fc.tuple(fc.uint8Array(), fc.uint8Array({ maxLength: 2000, size: 'max' }), fc.boolean());
+  fc.assert(
+    fc.property(fc.array(record), (records) => {
+      const plain = records.map(
+        ([header, data], at): FrameWrite => ({ type: 'put', key: entryKey(at), value: Buffer.concat([header, data]) }),
+      );
+      const mixed = records.map(
+        ([header, data, isSplit], at): FrameWrite =>
+          isSplit
+            ? { type: 'split', key: entryKey(at), header, data, dataCrc: crc32c(data) }
+            : (plain[at] as FrameWrite),
+      );
+      const { parts } = writeFrame(Buffer.alloc(frameBytes(mixed), 0xaa), MARK, 1, mixed);
+      return Buffer.concat(parts).equals(frameOf(1, plain));
+    }),
+  );
 });

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #define FILES 65536
@@ -34,20 +35,20 @@ static int sync_or_fail(int fd, const char *name) {
 int fsync(int fd) { return sync_or_fail(fd, "fsync"); }
 int fdatasync(int fd) { return sync_or_fail(fd, "fdatasync"); }
 
-static ssize_t write_or_fail(int fd, const void *bytes, size_t count, off64_t at, const char *name) {
+static ssize_t write_or_fail(int fd, const struct iovec *parts, int count, off64_t at) {
   const char *fault = getenv("SYNC_FAULT");
   if (fault != NULL && (fcntl(fd, F_GETFL) & O_DSYNC) != 0 && access(fault, F_OK) == 0) {
     errno = EIO;
     return -1;
   }
-  ssize_t (*real)(int, const void *, size_t, off64_t) =
-      (ssize_t(*)(int, const void *, size_t, off64_t))dlsym(RTLD_NEXT, name);
-  return real(fd, bytes, count, at);
+  return pwritev64v2(fd, parts, count, at, 0);
 }
 
-ssize_t pwrite(int fd, const void *bytes, size_t count, off_t at) {
-  return write_or_fail(fd, bytes, count, at, "pwrite");
+ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t at) { return write_or_fail(fd, parts, count, at); }
+ssize_t pwritev64(int fd, const struct iovec *parts, int count, off64_t at) {
+  return write_or_fail(fd, parts, count, at);
 }
 ssize_t pwrite64(int fd, const void *bytes, size_t count, off64_t at) {
-  return write_or_fail(fd, bytes, count, at, "pwrite64");
+  return write_or_fail(fd, &(struct iovec){(void *)bytes, count}, 1, at);
 }
+ssize_t pwrite(int fd, const void *bytes, size_t count, off_t at) { return pwrite64(fd, bytes, count, at); }

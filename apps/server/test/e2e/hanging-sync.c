@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 static int hangs(int fd) {
@@ -32,3 +33,9 @@ ssize_t pwrite64(int fd, const void *bytes, size_t count, off64_t at) {
   if (fcntl(fd, F_GETFL) & O_DSYNC) when_released(fd);
   return syscall(SYS_pwrite64, fd, bytes, count, at);
 }
+
+ssize_t pwritev64(int fd, const struct iovec *parts, int count, off64_t at) {
+  if (fcntl(fd, F_GETFL) & O_DSYNC) when_released(fd);
+  return pwritev64v2(fd, parts, count, at, 0);
+}
+ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t at) { return pwritev64(fd, parts, count, at); }

@@ -2,12 +2,29 @@
  * The part of a store that the log needs. Every `Store` has it, and `SegmentStore`, which keeps the records in files of
  * the log's own. The log writes one batch at a time, and clears and reads ranges of entries only.
  */
-import type { Store, StoreRange, StoreRecord } from '@understudy/store';
+import type { Done, Store, StoreRange, StoreRecord, StoreWrite } from '@understudy/store';
 
 export type LogStore = Pick<Store, 'getSync' | 'batch' | 'cursor' | 'clear' | 'close'> & {
   /** The next synced batch makes a `clear` durable. LevelDB does not promise that. */
   readonly clearsWithNextBatch?: boolean;
 };
+
+/** Puts a record that consists of `header` and `data`. The data is neither copied nor read: it must never change. */
+export interface SplitPut {
+  readonly type: 'split';
+  readonly key: Uint8Array;
+  readonly header: Uint8Array;
+  readonly data: Uint8Array;
+  readonly dataCrc: number;
+}
+
+export type LogWrite = StoreWrite | SplitPut;
+
+/** A store that writes the data of an entry from where it is. */
+export interface SplitPutStore {
+  readonly acceptsSplitPuts: true;
+  batch(writes: readonly LogWrite[], options: { readonly sync: boolean }, done: Done): void;
+}
 
 const STEP_RECORDS = 512;
 

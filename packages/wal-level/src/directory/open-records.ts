@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type Disk, type LevelStoreOptions, type Store, StoreError } from '@understudy/store';
 import type { EngineStore, Records, WalEngine } from '../contracts/log-home.js';
-import type { LogStore } from '../contracts/log-store.js';
+import type { LogStore, SplitPutStore } from '../contracts/log-store.js';
 import { toWalError, WalError } from '../contracts/wal-error.js';
 import type { Damage } from '../records/damage.js';
 import type { IdentityCopy } from '../records/identity.js';
@@ -98,7 +98,8 @@ async function settle(
 
 function engineStore(level: Store, segments: LogStore | null): EngineStore {
   if (segments === null) return { engine: 'level', store: level };
-  const store: LogStore = {
+  const store: LogStore & Pick<SplitPutStore, 'acceptsSplitPuts'> = {
+    acceptsSplitPuts: true,
     clearsWithNextBatch: true,
     getSync: segments.getSync.bind(segments),
     batch: segments.batch.bind(segments),

@@ -1,22 +1,25 @@
 /**
  * Turns a plan into one batch of store writes. The keys and records of a batch are built in one reused piece of memory,
- * and the writes are views of it: the store copies them before its `batch` returns.
+ * and the writes are views of it: the store copies them before its `batch` returns. The data of a long entry stays
+ * where it is, if the store allows that.
  */
-import type { StoreWrite } from '@understudy/store';
+import type { LogStore, LogWrite, SplitPutStore } from '../contracts/log-store.js';
 import { CHAIN_START, chainAfterSnapshot, RollingChain } from '../records/chain.js';
 import { ENTRY_KEY_BYTES, entryKey, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY, writeEntryKey } from '../records/keys.js';
 import { encodeState, type LogPoint, type LogState } from '../records/log-state.js';
-import { ENTRY_HEADER_BYTES, writeEntry } from '../records/record.js';
+import { ENTRY_HEADER_BYTES, writeEntry, writeEntryHeader } from '../records/record.js';
 import { encodeInstall, encodeSnapshot } from '../records/snapshot-record.js';
 import type { BatchPlan } from './batch-plan.js';
 import { shapes } from './shapes.js';
 
 /** Memory for larger batches is not kept. */
 const MAX_KEPT_BYTES = 1024 * 1024;
+/** From this length on, one more part in a write costs less than two copies and a second checksum. */
+const LONG_DATA_BYTES = 2048;
 
 export interface EncodedBatch {
   /** Valid until the next `encode`. */
-  readonly writes: readonly StoreWrite[];
+  readonly writes: readonly LogWrite[];
   /** The log once the batch is durable. */
   readonly state: LogState;
   readonly bytes: number;
@@ -25,12 +28,18 @@ export interface EncodedBatch {
 export class BatchEncoder {
   readonly shapes = shapes();
   #memory = new Uint8Array(64 * 1024);
+  // Data of at least this length is not copied.
+  readonly #splitBytes: number;
+
+  constructor(store: LogStore | SplitPutStore) {
+    this.#splitBytes = 'acceptsSplitPuts' in store ? LONG_DATA_BYTES : Number.POSITIVE_INFINITY;
+  }
 
   /**
    * `pointAt` finds the point of a durable entry; it is called when the log is truncated or compacted, not for appends.
    */
   encode(plan: BatchPlan, state: LogState, pointAt: (index: number) => LogPoint): EncodedBatch {
-    const writes: StoreWrite[] = [];
+    const writes: LogWrite[] = [];
     const anchor = plan.snapshot === null ? state.anchor : pointOf(plan.snapshot.index, plan.snapshot.term);
     const base = plan.snapshot === null ? state.last : anchor;
     const last = this.#writeEntries(plan, anchor, base, pointAt, writes);
@@ -54,21 +63,28 @@ export class BatchEncoder {
     anchor: LogPoint,
     base: LogPoint,
     pointAt: (index: number) => LogPoint,
-    writes: StoreWrite[],
+    writes: LogWrite[],
   ): LogPoint {
     const first = plan.entries[0];
     if (first === undefined) return base;
     const before = first.index - 1;
     const previous = before === base.index ? base : before === anchor.index ? anchor : pointAt(before);
     const chain = new RollingChain(previous.chain);
-    const memory = this.#reserve(recordBytes(plan));
+    const memory = this.#reserve(recordBytes(plan, this.#splitBytes));
     let at = 0;
     for (const entry of plan.entries) {
       const keyAt = at;
       writeEntryKey(memory, keyAt, entry.index);
       const valueAt = keyAt + ENTRY_KEY_BYTES;
-      at = writeEntry(memory, valueAt, entry, chain);
-      writes.push({ type: 'put', key: memory.subarray(keyAt, valueAt), value: memory.subarray(valueAt, at) });
+      const key = memory.subarray(keyAt, valueAt);
+      if (entry.data.length < this.#splitBytes) {
+        at = writeEntry(memory, valueAt, entry, chain);
+        writes.push({ type: 'put', key, value: memory.subarray(valueAt, at) });
+      } else {
+        const dataCrc = writeEntryHeader(memory, valueAt, entry, chain);
+        at = valueAt + ENTRY_HEADER_BYTES;
+        writes.push({ type: 'split', key, header: memory.subarray(valueAt, at), data: entry.data, dataCrc });
+      }
     }
     const last = plan.entries[plan.entries.length - 1] ?? first;
     return { index: last.index, term: last.term, chain: chain.value() };
@@ -82,9 +98,12 @@ export class BatchEncoder {
   }
 }
 
-function recordBytes(plan: BatchPlan): number {
+/** The length of the entries' keys and records, without data of `splitBytes` or more. */
+function recordBytes(plan: BatchPlan, splitBytes = Number.POSITIVE_INFINITY): number {
   let bytes = 0;
-  for (const { data } of plan.entries) bytes += ENTRY_KEY_BYTES + ENTRY_HEADER_BYTES + data.length;
+  for (const { data } of plan.entries) {
+    bytes += ENTRY_KEY_BYTES + ENTRY_HEADER_BYTES + (data.length < splitBytes ? data.length : 0);
+  }
   return bytes;
 }
 

@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict';
 import type { Entry, HardState, LogReadFailure, SnapshotMeta } from '@understudy/raft-core';
 import type { InstallIntent, LogRecovery, LogWrite, RaftLog } from '@understudy/raft-node';
-import type { Done } from '@understudy/store';
+import type { Done, StoreWrite } from '@understudy/store';
 import { weaker } from '../checks/recovery.js';
 import type { HighWaterDevice, Scheduler } from '../contracts/high-water-device.js';
 import { LogCounts, type LogStatistics } from '../contracts/log-statistics.js';
@@ -54,7 +54,7 @@ export class StoreLog implements RaftLog {
   readonly #onSync: ((durationMs: number, bytes: number) => void) | undefined;
   readonly #options: StoreLogOptions;
   readonly #queue: WriteQueue;
-  readonly #encoder = new BatchEncoder();
+  readonly #encoder: BatchEncoder;
   readonly #index: LogIndex;
   readonly #fetcher: EntryFetcher;
   readonly #reclaimer: Reclaimer;
@@ -84,6 +84,7 @@ export class StoreLog implements RaftLog {
 
   constructor(deps: StoreLogDeps, options: StoreLogOptions, loaded: LoadedLog) {
     this.#store = deps.store;
+    this.#encoder = new BatchEncoder(this.#store);
     this.#device = deps.highWater;
     this.#scheduler = deps.scheduler;
     this.#onSync = deps.onSync;
@@ -333,7 +334,8 @@ export class StoreLog implements RaftLog {
       return;
     }
     const startedMs = this.#scheduler.now();
-    this.#store.batch(batch.writes, { sync: true }, (error) => {
+    // The cast is sound: the encoder makes split puts only for a store that accepts them.
+    this.#store.batch(batch.writes as readonly StoreWrite[], { sync: true }, (error) => {
       this.#counts.lastSyncMs = this.#scheduler.now() - startedMs;
       if (error === null) this.#onSync?.(this.#counts.lastSyncMs, batch.bytes);
       if (error !== null) this.#fail(error);

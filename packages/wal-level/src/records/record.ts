@@ -47,6 +47,13 @@ export interface EntryRead {
 
 /** Writes the record at `at` and advances `chain` over the entry; returns the position after it. */
 export function writeEntry(into: Uint8Array, at: number, entry: Entry, chain: RollingChain): number {
+  writeEntryHeader(into, at, entry, chain);
+  into.set(entry.data, at + ENTRY_HEADER_BYTES);
+  return at + ENTRY_HEADER_BYTES + entry.data.length;
+}
+
+/** Like `writeEntry`, but leaves out the data; returns the checksum of the data. */
+export function writeEntryHeader(into: Uint8Array, at: number, entry: Entry, chain: RollingChain): number {
   const { data } = entry;
   const dataCrc = crc32c(data);
   chain.extend(entry.type, data.length, entry.index, entry.term, dataCrc);
@@ -61,8 +68,7 @@ export function writeEntry(into: Uint8Array, at: number, entry: Entry, chain: Ro
   writeU32(into, at + 28, chain.hi);
   // The data's checksum is computed first, since the chain needs it, and then continued over the header.
   writeU32(into, at + 32, crc32c(into, dataCrc, at, at + 32));
-  into.set(data, at + ENTRY_HEADER_BYTES);
-  return at + ENTRY_HEADER_BYTES + data.length;
+  return dataCrc;
 }
 
 /** `index` is from the record's key. The entry's data shares memory with `bytes`. */

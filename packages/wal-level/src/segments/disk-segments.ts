@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import { type Disk, type Done, type LogFile, StoreError } from '@understudy/store';
+import { writeParts } from '@understudy/store/internal';
 import type { ReadDone, SegmentDevice } from './segment-device.js';
 
 const NAME = /^(\d{10,16})-([0-9a-f]{16})\.segment$/;
@@ -79,9 +80,15 @@ export class DiskSegments implements SegmentDevice {
   }
 
   write(segment: number, position: number, bytes: Uint8Array, done: Done): void {
+    this.writeParts(segment, position, [bytes], done);
+  }
+
+  writeParts(segment: number, position: number, parts: readonly Uint8Array[], done: Done): void {
     const open = this.#get(segment);
-    open.bytes = Math.max(open.bytes, position + bytes.length);
-    open.file.write(position, bytes, done);
+    let end = position;
+    for (const part of parts) end += part.length;
+    open.bytes = Math.max(open.bytes, end);
+    writeParts(open.file, position, parts, done);
   }
 
   readSync(segment: number, position: number, length: number): Uint8Array {

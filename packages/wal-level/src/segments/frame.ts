@@ -6,7 +6,9 @@
  * The checksum of the values matters for the last frame only, the one that a crash may have interrupted. All records
  * have checksums of their own, so those of the others are not checked when a log is opened.
  */
-import { crc32c, type StoreWrite } from '@understudy/store';
+import { crc32c } from '@understudy/store';
+import { joinCrc32c } from '@understudy/store/internal';
+import type { LogWrite } from '../contracts/log-store.js';
 import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from '../records/fields.js';
 import { ENTRY_KEY_BYTES, writeEntryKey } from '../records/keys.js';
 
@@ -28,7 +30,7 @@ export interface EntriesClear {
   readonly to: number;
 }
 
-export type FrameWrite = StoreWrite | EntriesClear;
+export type FrameWrite = LogWrite | EntriesClear;
 
 /** The positions of a frame's parts, in the bytes that it was read from. */
 export interface Frame {
@@ -38,6 +40,13 @@ export interface Frame {
   readonly valuesAt: number;
   readonly end: number;
   readonly valuesCrc: number;
+}
+
+/** A frame that is ready to be written. */
+export interface EncodedFrame {
+  readonly frame: Frame;
+  /** The bytes of the frame, in order. */
+  readonly parts: readonly Uint8Array[];
 }
 
 /** Receives the writes of a frame, in order. */
@@ -50,49 +59,73 @@ export interface FrameTarget {
 
 export function frameBytes(writes: readonly FrameWrite[]): number {
   let bytes = HEADER_BYTES;
-  for (const write of writes) {
-    bytes += write.type === 'clear' ? 2 * ITEM_BYTES : ITEM_BYTES;
-    if (write.type === 'put') bytes += write.value.length;
-  }
+  for (const write of writes) bytes += (write.type === 'clear' ? 2 * ITEM_BYTES : ITEM_BYTES) + valueBytes(write);
   return bytes;
 }
 
-/** `into` has at least `frameBytes(writes)`; the frame is at its beginning. */
-export function writeFrame(into: Uint8Array, mark: Uint8Array, sequence: number, writes: readonly FrameWrite[]): Frame {
-  let items = 0;
-  for (const { type } of writes) items += type === 'clear' ? 2 : 1;
-  const valuesAt = HEADER_BYTES + items * ITEM_BYTES;
-  let itemAt = HEADER_BYTES;
-  let valueAt = valuesAt;
+/**
+ * `into` has at least `frameBytes(writes)`; the frame is at its beginning. It has a gap for the data of each split put,
+ * which becomes a part of its own.
+ */
+export function writeFrame(
+  into: Uint8Array,
+  mark: Uint8Array,
+  sequence: number,
+  writes: readonly FrameWrite[],
+): EncodedFrame {
+  const valuesAt = writeDirectory(into, writes);
+  const items = (valuesAt - HEADER_BYTES) / ITEM_BYTES;
+  const parts: Uint8Array[] = [];
+  let partAt = 0;
+  let end = valuesAt;
+  let valuesCrc = 0;
   for (const write of writes) {
-    if (write.type === 'clear') {
-      writeEntryKey(into, itemAt, write.from);
-      writeU32(into, itemAt + ENTRY_KEY_BYTES, CLEARED);
-      itemAt += ITEM_BYTES;
-      writeEntryKey(into, itemAt, write.to);
-      writeU32(into, itemAt + ENTRY_KEY_BYTES, 0);
-      itemAt += ITEM_BYTES;
-      continue;
-    }
-    into.fill(0, itemAt, itemAt + ENTRY_KEY_BYTES);
-    into.set(write.key, itemAt);
     if (write.type === 'put') {
-      writeU32(into, itemAt + ENTRY_KEY_BYTES, write.value.length);
-      into.set(write.value, valueAt);
-      valueAt += write.value.length;
-    } else {
-      writeU32(into, itemAt + ENTRY_KEY_BYTES, DELETED);
+      into.set(write.value, end);
+      end += write.value.length;
+    } else if (write.type === 'split') {
+      const { header, data, dataCrc } = write;
+      into.set(header, end);
+      end += header.length;
+      parts.push(into.subarray(partAt, end), data);
+      valuesCrc = joinCrc32c(crc32c(into, valuesCrc, Math.max(partAt, valuesAt), end), dataCrc, data.length);
+      end += data.length;
+      partAt = end;
     }
-    itemAt += ITEM_BYTES;
   }
+  parts.push(into.subarray(partAt, end));
+  valuesCrc = crc32c(into, valuesCrc, Math.max(partAt, valuesAt), end);
   into.set(mark);
   writeNumber(into, 8, sequence);
   writeU32(into, 16, items);
-  writeU32(into, 20, valueAt - valuesAt);
-  const valuesCrc = crc32c(into, 0, valuesAt, valueAt);
+  writeU32(into, 20, end - valuesAt);
   writeU32(into, 24, valuesCrc);
   writeU32(into, 28, headerCrc(into, 0, valuesAt));
-  return { sequence, items, directoryAt: HEADER_BYTES, valuesAt, end: valueAt, valuesCrc };
+  return { frame: { sequence, items, directoryAt: HEADER_BYTES, valuesAt, end, valuesCrc }, parts };
+}
+
+/** Returns the position after the directory. */
+function writeDirectory(into: Uint8Array, writes: readonly FrameWrite[]): number {
+  let at = HEADER_BYTES;
+  for (const write of writes) {
+    if (write.type === 'clear') {
+      writeEntryKey(into, at, write.from);
+      writeU32(into, at + ENTRY_KEY_BYTES, CLEARED);
+      at += ITEM_BYTES;
+      writeEntryKey(into, at, write.to);
+    } else {
+      into.fill(0, at, at + ENTRY_KEY_BYTES);
+      into.set(write.key, at);
+    }
+    writeU32(into, at + ENTRY_KEY_BYTES, write.type === 'del' ? DELETED : valueBytes(write));
+    at += ITEM_BYTES;
+  }
+  return at;
+}
+
+function valueBytes(write: FrameWrite): number {
+  if (write.type === 'put') return write.value.length;
+  return write.type === 'split' ? write.header.length + write.data.length : 0;
 }
 
 /** The frame at `at`, or null if there is none with an intact header and directory. */

@@ -8,6 +8,8 @@ export interface SegmentDevice {
   nameOf(segment: number): string;
   /** The bytes are on the disk when `done` is called. They must not change before. One write at a time. */
   write(segment: number, position: number, bytes: Uint8Array, done: Done): void;
+  /** Like `write`, for bytes in several parts. Without it, the parts are copied together. */
+  writeParts?(segment: number, position: number, parts: readonly Uint8Array[], done: Done): void;
   readSync(segment: number, position: number, length: number): Uint8Array;
   read(segment: number, position: number, length: number, done: ReadDone): void;
   /** Allocates a segment of `bytes`, which may be 0, in the background. It is durable when `done` is called. */

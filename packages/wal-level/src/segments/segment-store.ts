@@ -3,11 +3,11 @@
  * written by one call that includes the sync. A segment without a needed record is removed, the oldest first.
  */
 import assert from 'node:assert/strict';
-import { type Done, type StoreCursor, StoreError, type StoreRange, type StoreWrite } from '@understudy/store';
-import type { LogStore } from '../contracts/log-store.js';
+import { type Done, type StoreCursor, StoreError, type StoreRange } from '@understudy/store';
+import type { LogStore, LogWrite, SplitPutStore } from '../contracts/log-store.js';
 import { indexOfKey } from '../records/keys.js';
 import { EntryCursor } from './entry-cursor.js';
-import { type Frame, type FrameWrite, frameBytes, writeFrame } from './frame.js';
+import { type EncodedFrame, type FrameWrite, frameBytes, writeFrame } from './frame.js';
 import type { RecordTable } from './record-table.js';
 import type { SegmentDevice } from './segment-device.js';
 import { findBrokenValues, type ScannedSegments, type SegmentFault } from './segment-scan.js';
@@ -32,7 +32,8 @@ export interface SegmentStoreStart {
   readonly sizes: SegmentSizes;
 }
 
-export class SegmentStore implements LogStore {
+export class SegmentStore implements LogStore, SplitPutStore {
+  readonly acceptsSplitPuts = true;
   readonly clearsWithNextBatch = true;
   readonly #device: SegmentDevice;
   readonly #defer: (task: () => void) => void;
@@ -86,7 +87,7 @@ export class SegmentStore implements LogStore {
   }
 
   /** Always synced. One at a time. */
-  batch(writes: readonly StoreWrite[], _options: { readonly sync: boolean }, done: Done): void {
+  batch(writes: readonly LogWrite[], _options: { readonly sync: boolean }, done: Done): void {
     const refusal = this.#closed || this.#closing !== null ? closedError() : (this.#failure ?? this.#segments.failure);
     if (refusal !== null) {
       this.#defer(() => done(refusal));
@@ -96,10 +97,8 @@ export class SegmentStore implements LogStore {
     this.#sequence += 1;
     const first = this.#takeFirst();
     const all = first.length === 0 ? writes : [...first, ...writes];
-    const length = frameBytes(all);
-    const memory = this.#reserve(length);
-    const frame = writeFrame(memory, this.#mark, this.#sequence, all);
-    this.#write(memory.subarray(0, length), frame, done);
+    const memory = this.#reserve(frameBytes(all));
+    this.#write(memory, writeFrame(memory, this.#mark, this.#sequence, all), done);
   }
 
   /** Only for ranges of entries. They are deleted with the next batch. */
@@ -131,20 +130,24 @@ export class SegmentStore implements LogStore {
     this.#closeWhenIdle();
   }
 
-  #write(bytes: Uint8Array, frame: Frame, done: Done): void {
+  #write(memory: Uint8Array, { frame, parts }: EncodedFrame, done: Done): void {
     this.#writing = true;
-    const { segment, position } = this.#segments.place(bytes.length);
-    this.#device.write(segment, position, bytes, (error) => {
+    const { segment, position } = this.#segments.place(frame.end);
+    const written: Done = (error) => {
       this.#writing = false;
       if (error !== null) this.#failure = error;
       else {
-        this.#records.apply(bytes, frame, segment, position);
-        this.#segments.advance(bytes.length);
+        this.#records.apply(memory, frame, segment, position);
+        this.#segments.advance(frame.end);
         if (this.#segments.length > 1) this.#segments.removeBefore(this.#records.oldestSegment(segment));
       }
       done(error);
       this.#closeWhenIdle();
-    });
+    };
+    const device = this.#device;
+    if (parts.length === 1) device.write(segment, position, parts[0] as Uint8Array, written);
+    else if (device.writeParts === undefined) device.write(segment, position, Buffer.concat(parts), written);
+    else device.writeParts(segment, position, parts, written);
   }
 
   /**
@@ -165,7 +168,7 @@ export class SegmentStore implements LogStore {
 
   #reserve(bytes: number): Uint8Array {
     if (bytes <= this.#memory.length) return this.#memory;
-    if (bytes > MAX_KEPT_BYTES) return new Uint8Array(bytes);
+    if (bytes > MAX_KEPT_BYTES) return new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer);
     this.#memory = new Uint8Array(Math.min(MAX_KEPT_BYTES, 2 * bytes));
     return this.#memory;
   }

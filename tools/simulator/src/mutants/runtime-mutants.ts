@@ -168,10 +168,10 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${WAL}/log/store-log.ts`,
-        find: 'this.#store.batch(batch.writes, { sync: true }, (error) => {',
+        find: 'this.#store.batch(batch.writes',
         replace: `for (const { done } of this.#inFlight ?? []) done(null);
     this.#inFlight = [];
-    this.#store.batch(batch.writes, { sync: true }, (error) => {`,
+    this.#store.batch(batch.writes`,
       },
     ],
   },
