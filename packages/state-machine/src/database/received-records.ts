@@ -3,8 +3,8 @@
  * here meanwhile, so that nothing is read back from the disk. Each batch is synced: the operating system would write more
  * unsynced data at once, and delay every other sync on that disk.
  */
-import { compareBytes, type Store, type StoreCursor, type StoreRecord } from '@understudy/store';
-import { writeBatch } from '../store/store-calls.js';
+import { compareBytes, type StoreCursor, type StoreRecord } from '@understudy/store';
+import type { ValueStore } from '../store/value-store.js';
 import { type ReceivedRecord, RecordDecoder, SnapshotStreamError } from './snapshot-stream.js';
 
 const BATCH_BYTES = 1024 * 1024;
@@ -22,7 +22,7 @@ export class ReceivedRecords implements StoreCursor {
   #written: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly store: Store,
+    private readonly store: Pick<ValueStore, 'writeBorrowed'>,
     chunks: AsyncIterable<Uint8Array>,
   ) {
     this.#chunks = chunks[Symbol.asyncIterator]();
@@ -62,7 +62,7 @@ export class ReceivedRecords implements StoreCursor {
     const batch = await this.#receive();
     await this.#written;
     if (batch.length === 0) return false;
-    this.#written = writeBatch(this.store, batch, true);
+    this.#written = this.store.writeBorrowed(batch);
     // Callers that need the result wait for it, perhaps later.
     this.#written.catch(() => {});
     this.#batch = batch;

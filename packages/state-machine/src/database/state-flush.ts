@@ -7,8 +7,8 @@ import { promisify } from 'node:util';
 import { type FlushWalk, isDamagedRecord } from '@understudy/mvcc';
 import { runInBackground } from '@understudy/protocol/internal';
 import type { SnapshotMeta } from '@understudy/raft-core';
-import { type Store, StoreError, type StoreWrite } from '@understudy/store';
-import { writeBatch } from '../store/store-calls.js';
+import { StoreError, type StoreWrite } from '@understudy/store';
+import type { ValueStore } from '../store/value-store.js';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
 import type { StateDatabase } from './state-database.js';
 
@@ -57,11 +57,12 @@ export async function flushDatabase(
   return { durable: at, dropList: versions.dropList(), tookMs: performance.now() - beganMs };
 }
 
-async function write(store: Store, versions: FlushWalk, rest: () => readonly StoreWrite[]): Promise<void> {
+/** The store borrows the records: mvcc keeps them unchanged until `flushed`. */
+async function write(store: ValueStore, versions: FlushWalk, rest: () => readonly StoreWrite[]): Promise<void> {
   const first = versions.next(SMALL_FLUSH_RECORDS);
   let piece = versions.next(RECORDS_PER_STEP);
-  if (piece.length === 0) return writeBatch(store, first.concat(rest()), true);
-  const batch = store.startBatch();
+  if (piece.length === 0) return store.writeBorrowed(first.concat(rest()));
+  const batch = store.startBorrowedBatch();
   batch.add(first);
   await runInBackground(() => {
     batch.add(piece);

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Disk, type LogFile, StoreError } from '@understudy/store';
+import { writeParts } from '@understudy/store/internal';
 import { isMediaError } from './finding.js';
 import type { Place } from './pointer.js';
 
@@ -55,11 +56,12 @@ class ValueFile {
   }
 }
 
-/** Copies of values that follow each other in a file. */
+/** Values that follow each other in a file. */
 export interface Run {
   readonly file: ValueFile;
   readonly at: number;
-  readonly memory: Uint8Array;
+  /** Where the values are in memory. Neighbours share a span. */
+  readonly spans: { readonly buffer: ArrayBufferLike; readonly from: number; to: number }[];
   length: number;
 }
 
@@ -68,7 +70,6 @@ export class ValueFiles {
   /** Takes new values; null if the next one begins a file. */
   #growing: ValueFile | null = null;
   #lastNumber = 0;
-  #spareMemory: Uint8Array | null = null;
   /** Reads and removals, which `close` waits for. They never reject. */
   readonly #running = new Set<Promise<unknown>>();
   #isClosed = false;
@@ -112,16 +113,18 @@ export class ValueFiles {
     return this.disk.freeBytes?.(this.folder) ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Gives the value a place, and copies it to the last of `runs`, or to a new one. */
+  /** Gives the value a place, in the last of `runs` or in a new one. It must not change until that run is written. */
   append(value: Uint8Array, runs: Run[]): Place {
-    const { length } = value;
+    const { buffer, byteOffset, length } = value;
     let run = runs[runs.length - 1];
     const isAtEnd = run?.file === this.#growing && run.at + run.length === run.file.bytes;
-    if (run === undefined || !isAtEnd || run.length + length > run.memory.length) {
-      run = this.#beginRun(length);
+    if (run === undefined || !isAtEnd || run.length + length > RUN_BYTES) {
+      run = this.#beginRun();
       runs.push(run);
     }
-    run.memory.set(value, run.length);
+    const span = run.spans.at(-1);
+    if (span?.buffer === buffer && span.to === byteOffset) span.to += length;
+    else run.spans.push({ buffer, from: byteOffset, to: byteOffset + length });
     run.length += length;
     run.file.bytes += length;
     return { file: run.file.number, at: run.file.bytes - length, length };
@@ -258,7 +261,7 @@ export class ValueFiles {
     this.#lastNumber = number;
   }
 
-  #beginRun(length: number): Run {
+  #beginRun(): Run {
     const fileBytes = Math.min(MAX_FILE_BYTES, Math.max(MIN_FILE_BYTES, this.bytes / FILES_OF_ONE_SIZE));
     if (this.#growing === null || this.#growing.bytes >= fileBytes) {
       this.#lastNumber += 1;
@@ -267,22 +270,20 @@ export class ValueFiles {
     }
     const file = this.#growing;
     file.unsettled += 1;
-    const spare = length <= RUN_BYTES ? this.#spareMemory : null;
-    if (spare !== null) this.#spareMemory = null;
-    return { file, at: file.bytes, memory: spare ?? Buffer.allocUnsafeSlow(Math.max(RUN_BYTES, length)), length: 0 };
+    return { file, at: file.bytes, spans: [], length: 0 };
   }
 
-  async #writeRun({ file, at, memory, length }: Run): Promise<void> {
+  async #writeRun({ file, at, spans }: Run): Promise<void> {
     try {
       if (file.log === null) {
         await this.disk.allocate(this.#pathOf(file.number), 0);
         file.log = await this.disk.openLog(this.#pathOf(file.number));
       }
-      await promisify(file.log.write)(at, memory.subarray(0, length));
+      const parts = spans.map(({ buffer, from, to }) => new Uint8Array(buffer, from, to - from));
+      await promisify(writeParts)(file.log, at, parts);
     } catch (error) {
       throw this.#failure('write', file.number, error);
     }
-    if (memory.length === RUN_BYTES) this.#spareMemory = memory;
   }
 
   /** A damaged pointer may have any length, and no memory must be taken for that. */

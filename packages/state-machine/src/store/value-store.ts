@@ -126,7 +126,7 @@ export class ValueStore implements Store {
     return place === null ? stored : { key: stored.key, value: this.files.readSync(place) };
   }
 
-  /** Writes the records that `choose` returns once all earlier writes are over, and resolves with them. */
+  /** Writes the records that `choose` returns once all earlier writes are over, and resolves with them. They are borrowed. */
   async putInTurn(choose: () => readonly StoreRecord[]): Promise<readonly StoreRecord[]> {
     let records: readonly StoreRecord[] = [];
     await this.#inTurn(async () => {
@@ -178,16 +178,23 @@ export class ValueStore implements Store {
   }
 
   batch(writes: readonly StoreWrite[], _options: { readonly sync: boolean }, done: Done): void {
+    settle(this.writeBorrowed(writes.map(copyOf)), done);
+  }
+
+  /** Like `batch`, without a copy: the keys and values must not change until this settles. */
+  writeBorrowed(writes: readonly StoreWrite[]): Promise<void> {
     const runs: Run[] = [];
     const split = this.#split(writes, runs);
-    const kept = runs.length === 0 && this.#writes === 0 ? split : split.map(copyOf);
-    settle(
-      this.#inTurn(() => this.#write(runs, () => writeBatch(this.ordered, kept, true))),
-      done,
-    );
+    return this.#inTurn(() => this.#write(runs, () => writeBatch(this.ordered, split, true)));
   }
 
   startBatch(): StoreBatch {
+    const { add, write } = this.startBorrowedBatch();
+    return { add: (writes) => add(writes.map(copyOf)), write };
+  }
+
+  /** Like `startBatch`, without a copy: the values must not change until the batch is written. */
+  startBorrowedBatch(): StoreBatch {
     const runs: Run[] = [];
     const batch = this.ordered.startBatch();
     const storePointers = (): Promise<void> => promisify(batch.write).call(batch, { sync: true });
@@ -318,7 +325,7 @@ export class ValueStore implements Store {
   async #clear(range: StoreRange): Promise<void> {
     for await (const records of batchesOf(this.ordered.cursor(range), RECORDS_A_STEP)) {
       const deletions = records.map(({ key }) => ({ type: 'del' as const, key }));
-      await writeBatch(this, deletions, true);
+      await this.writeBorrowed(deletions);
     }
   }
 

@@ -166,8 +166,8 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     serverEdits: [
       {
         file: `${STATE}/store/value-store.ts`,
-        find: 'writeBatch(this.ordered, kept, true)',
-        replace: 'writeBatch(this.ordered, kept, false)',
+        find: 'writeBatch(this.ordered, split, true)))',
+        replace: 'writeBatch(this.ordered, split, false)))',
       },
     ],
     edits: [
