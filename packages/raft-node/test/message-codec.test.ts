@@ -124,7 +124,7 @@ describe('messages', () => {
   test('every message comes back as it was sent, with numbers up to 2^53', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(append, proposal, readIndex, plain), { maxLength: 8 }), (messages) => {
-        const taken = take(writeFrame(messages, 0, messages.length, [], SENDER));
+        const taken = take(Buffer.concat(writeFrame(messages, 0, messages.length, [], SENDER)));
         expect(taken.messages.map(plainly)).toEqual(messages.map(plainly));
       }),
       { numRuns: 300 },
@@ -134,7 +134,7 @@ describe('messages', () => {
   test('a snapshot message travels as the head of a stream only', () => {
     fc.assert(
       fc.property(snapshot, (message) => {
-        const header = writeFrame([message], 0, 1, [], SENDER);
+        const header = Buffer.concat(writeFrame([message], 0, 1, [], SENDER));
         expect(plainly(readSnapshotHeader(header, SENDER, SELF))).toEqual(plainly(message));
         expect(() => take(header)).toThrow('outside of a snapshot stream');
       }),
@@ -144,7 +144,7 @@ describe('messages', () => {
   test('the bound holds for what is written', () => {
     fc.assert(
       fc.property(fc.oneof(append, proposal, readIndex, plain, snapshot), (message) => {
-        const frame = writeFrame([message], 0, 1, [], 0);
+        const frame = Buffer.concat(writeFrame([message], 0, 1, [], 0));
         expect(frame.length).toBeLessThanOrEqual(2 + messageBound(message));
       }),
     );
@@ -153,7 +153,7 @@ describe('messages', () => {
   test('entries are views of the frame, not copies', () => {
     const message = new Message(MessageType.App, SELF, SENDER, 3);
     message.entries = [{ term: 3, index: 1, type: EntryType.Normal, data: Buffer.from('hello') }];
-    const frame = writeFrame([message], 0, 1, [], SENDER);
+    const frame = Buffer.concat(writeFrame([message], 0, 1, [], SENDER));
     const [taken] = take(frame).messages;
     expect(taken?.entries[0]?.data.buffer).toBe(frame.buffer);
   });
@@ -168,7 +168,7 @@ describe('other items', () => {
       refusalItem(2 ** 32 - 1, 99, 'overloaded'),
     ];
     const heartbeat = new Message(MessageType.Heartbeat, SELF, SENDER, 3);
-    const taken = take(writeFrame([heartbeat], 0, 1, items, SENDER));
+    const taken = take(Buffer.concat(writeFrame([heartbeat], 0, 1, items, SENDER)));
     expect(taken.messages.map(plainly)).toEqual([plainly(heartbeat)]);
     expect(taken.others).toEqual([
       ['call', SENDER, 2 ** 52, [...Buffer.from('ask')]],
@@ -192,7 +192,7 @@ describe('malformed frames', () => {
   test('a frame that is cut anywhere is refused or ends between items', () => {
     fc.assert(
       fc.property(fc.oneof(append, proposal, plain), fc.double({ min: 0, max: 1, noNaN: true }), (message, where) => {
-        const frame = writeFrame([message], 0, 1, [], SENDER);
+        const frame = Buffer.concat(writeFrame([message], 0, 1, [], SENDER));
         const cut = Math.floor(where * (frame.length - 1));
         expect(code(frame.subarray(0, cut))).toBe(cut === 1 ? 'fine' : 'malformed-frame');
       }),
@@ -202,7 +202,7 @@ describe('malformed frames', () => {
   test('a changed byte or random bytes never crash the reader', () => {
     fc.assert(
       fc.property(fc.oneof(append, proposal, plain, snapshot), fc.nat(), fc.nat(255), (message, at, byte) => {
-        const frame = Buffer.from(writeFrame([message], 0, 1, [], SENDER));
+        const frame = Buffer.from(Buffer.concat(writeFrame([message], 0, 1, [], SENDER)));
         frame[at % frame.length] = byte;
         expect(['fine', 'malformed-frame']).toContain(code(frame));
       }),
@@ -243,4 +243,19 @@ test('a variable-length integer takes at most eight bytes and comes back exactly
     }),
     { examples: [[0], [127], [128], [2 ** 31 - 1], [2 ** 31], [2 ** 32], [Number.MAX_SAFE_INTEGER]], numRuns: 1_000 },
   );
+});
+
+test('the data of long entries is not copied into a frame, and is read like that of short ones', () => {
+  const message = new Message(MessageType.App, SELF, SENDER);
+  message.term = 1;
+  message.entries = [16_384, 70_000, 0, 16_383, 16_385].map((length, at) => ({
+    term: 1,
+    index: at + 1,
+    type: EntryType.Normal,
+    data: new Uint8Array(length).fill(at),
+  }));
+  const parts = writeFrame([message, message], 0, 2, [], SENDER);
+  expect(message.entries.map(({ data }) => parts.includes(data))).toEqual([true, true, false, false, true]);
+  const dataOf = ({ entries }: Message) => entries.map(({ data }) => Buffer.from(data).toString('hex'));
+  expect(take(Buffer.concat(parts)).messages.map(dataOf)).toEqual([message, message].map(dataOf));
 });

@@ -22,7 +22,7 @@ test('a frame can be read without a member', () => {
   const beat = new Message(MessageType.Heartbeat, 2, 1, 7);
   const seen: Message[] = [];
   const ignore = () => {};
-  readFrame(writeFrame([beat], 0, 1, [], 1), 1, 2, {
+  readFrame(Buffer.concat(writeFrame([beat], 0, 1, [], 1)), 1, 2, {
     onMessage: (message) => seen.push(message),
     onCall: ignore,
     onAnswer: ignore,

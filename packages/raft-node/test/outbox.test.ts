@@ -23,13 +23,13 @@ function setup(result: SendResult = 'sent', mayHold: (to: number) => boolean = (
   const frames: { to: number; lane: string; messages: Message[]; items: number }[] = [];
   const notSent: [number, number, SendResult][] = [];
   const outbox = new Outbox(1, {
-    send: (to, lane, frame) => {
+    send: (to, lane, parts) => {
       const messages: Message[] = [];
       let items = 0;
       const other = () => {
         items++;
       };
-      readFrame(frame, 1, to, {
+      readFrame(Buffer.concat(parts), 1, to, {
         onMessage: (message) => messages.push(message),
         onCall: other,
         onAnswer: other,

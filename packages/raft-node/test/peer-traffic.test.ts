@@ -13,7 +13,7 @@ function three() {
   const forward = (...entries: Pick<Entry, 'type' | 'data'>[]) => {
     const message = new Message(MessageType.Prop, leader.id, follower, 0);
     message.entries = entries.map(({ type, data }) => ({ term: 0, index: 0, type, data }));
-    leader.core.frameReceived(follower, writeFrame([message], 0, 1, [], follower));
+    leader.core.frameReceived(follower, Buffer.concat(writeFrame([message], 0, 1, [], follower)));
     cluster.time.run(200);
   };
   return { cluster, leader, follower, forward };

@@ -1,7 +1,8 @@
 /**
  * All frames of one callback as one message: the kind byte, then for each frame its length (4 bytes, big-endian) and its
- * bytes. Pure. Each frame is copied once, into the message; reading copies nothing.
+ * bytes. Pure. A frame is copied into the message, unless it follows a header of its own. Reading copies nothing.
  */
+import { allocateBinaryMessage } from './binary-message.js';
 import { MAX_FRAME_BYTES, MessageKind } from './protocol.js';
 
 const LENGTH_BYTES = 4;
@@ -28,6 +29,14 @@ export function encodeBatch(
     offset += LENGTH_BYTES + frame.length;
   }
   return message;
+}
+
+/** What precedes a frame of `frameBytes` that is a WebSocket message of its own. */
+export function loneFrameHeader(frameBytes: number, isClient: boolean): Buffer {
+  const header = allocateBinaryMessage(1 + LENGTH_BYTES + frameBytes, isClient, 1 + LENGTH_BYTES);
+  header[header.length - LENGTH_BYTES - 1] = MessageKind.frames;
+  header.writeUInt32BE(frameBytes, header.length - LENGTH_BYTES);
+  return header;
 }
 
 /** How many frames the message has, or -1 if it is not a valid batch. Must be called before `frameAt`. */

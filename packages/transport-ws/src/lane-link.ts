@@ -11,7 +11,7 @@ import { answerToHello, type DialPace, paceOnFailure, paceOnLoss, paceOnRefusal,
 import type { Environment } from './environment.js';
 import type { FlushSchedule } from './flush-schedule.js';
 import type { HandshakeResponder } from './handshake-responder.js';
-import { LaneStream } from './lane-stream.js';
+import { LaneStream, type OutgoingFrame } from './lane-stream.js';
 import { CloseCode } from './protocol.js';
 
 /** The callbacks of a link to its peer. */
@@ -85,7 +85,7 @@ export class LaneLink {
     if (this.#awaitsPeer) this.#dialAt('now');
   }
 
-  send(frame: Uint8Array): SendResult {
+  send(frame: OutgoingFrame): SendResult {
     if (this.#stream !== null) return this.#stream.send(frame);
     this.#owner.counters.framesTurnedAway += 1;
     return 'not-connected';

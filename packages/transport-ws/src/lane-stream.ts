@@ -10,7 +10,7 @@ import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
 import type { Environment } from './environment.js';
 import type { FlushSchedule } from './flush-schedule.js';
-import { countFrames, encodeBatch, frameAt, nextFrameOffset } from './frame-batch.js';
+import { countFrames, encodeBatch, frameAt, loneFrameHeader, nextFrameOffset } from './frame-batch.js';
 import type { PeerHello } from './identity.js';
 import { KeepAlive } from './keep-alive.js';
 import { CloseCode } from './protocol.js';
@@ -23,6 +23,15 @@ export interface LaneStreamHandlers {
   /** Called once, as the last callback. */
   ended(cause: DisconnectCause, detail: string): void;
 }
+
+/** A frame that is written to the socket as it is, without a copy. */
+interface FrameParts {
+  readonly parts: readonly Uint8Array[];
+  /** The sum of their lengths. */
+  readonly length: number;
+}
+
+export type OutgoingFrame = Uint8Array | FrameParts;
 
 const BINARY = { binary: true, compress: false } as const;
 
@@ -42,7 +51,7 @@ export class LaneStream {
   /** Null if `ws` must mask the messages. Without compression it queues nothing, so both may write to the socket. */
   readonly #allocateMessage: ((payloadBytes: number) => Buffer) | null;
   /** Frames of this turn; #queuedBytes is the sum of their lengths. */
-  #queue: Uint8Array[] = [];
+  #queue: OutgoingFrame[] = [];
   #queuedBytes = 0;
   /** A frame was refused, and the queue has not been half empty since. */
   #full = false;
@@ -95,7 +104,7 @@ export class LaneStream {
     this.#keepAlive.challenge(answered);
   }
 
-  send(frame: Uint8Array): SendResult {
+  send(frame: OutgoingFrame): SendResult {
     const waiting = this.#queuedBytes + this.#ws.bufferedAmount;
     // An idle lane accepts any frame of legal size, so that a small limit cannot block a large entry for ever.
     if (waiting > 0 && waiting + frame.length > this.#maxQueuedBytes) {
@@ -118,24 +127,43 @@ export class LaneStream {
     }
     this.#counters.framesOut += frames.length;
     this.#counters.bytesOut += this.#queuedBytes;
-    let from = 0;
-    while (from < frames.length) {
-      let bytes = (frames[from] as Uint8Array).length;
-      let to = from + 1;
-      while (
-        to < frames.length &&
-        bytes + (frames[to] as Uint8Array).length + 4 * (to - from + 1) < this.#maxBatchBytes
-      ) {
-        bytes += (frames[to] as Uint8Array).length;
-        to += 1;
+    for (let from = 0; from < frames.length; this.#counters.messagesOut += 1) {
+      const frame = frames[from] as OutgoingFrame;
+      if (ArrayBuffer.isView(frame)) from = this.#writeBatch(frames, from);
+      else {
+        this.#writeParts(frame);
+        from += 1;
       }
-      if (this.#allocateMessage === null) this.#ws.send(encodeBatch(frames, from, to, bytes), BINARY);
-      else this.#socket.write(encodeBatch(frames, from, to, bytes, this.#allocateMessage));
-      this.#counters.messagesOut += 1;
-      from = to;
     }
     this.#queue = [];
     this.#queuedBytes = 0;
+  }
+
+  /** Writes the whole frames from `from` on that fit into one message; returns the position after them. */
+  #writeBatch(queue: readonly OutgoingFrame[], from: number): number {
+    // The cast is sound: the batch ends before the next frame in parts.
+    const frames = queue as readonly Uint8Array[];
+    let bytes = (frames[from] as Uint8Array).length;
+    let to = from + 1;
+    for (; to < queue.length; to += 1) {
+      const next = queue[to];
+      if (!ArrayBuffer.isView(next) || bytes + next.length + 4 * (to - from + 1) >= this.#maxBatchBytes) break;
+      bytes += next.length;
+    }
+    if (this.#allocateMessage === null) this.#ws.send(encodeBatch(frames, from, to, bytes), BINARY);
+    else this.#socket.write(encodeBatch(frames, from, to, bytes, this.#allocateMessage));
+    return to;
+  }
+
+  #writeParts({ parts, length }: FrameParts): void {
+    if (this.#allocateMessage === null) {
+      this.#writeBatch([Buffer.concat(parts)], 0);
+      return;
+    }
+    this.#socket.cork();
+    this.#socket.write(loneFrameHeader(length, this.hello.dialledBy === 'us'));
+    for (const part of parts) this.#socket.write(part);
+    this.#socket.uncork();
   }
 
   /** Ends the stream from this side. Frames of this turn are still sent if the cause allows it. */

@@ -15,6 +15,7 @@ import { HandshakeAcceptor } from './handshake-acceptor.js';
 import type { HandshakeResponder } from './handshake-responder.js';
 import { checkIdentity, type PeerHello } from './identity.js';
 import { IncomingSnapshot } from './incoming-snapshot.js';
+import type { OutgoingFrame } from './lane-stream.js';
 import { invalid, resolveOptions, type WsTransportOptions } from './options.js';
 import { OutgoingSnapshot } from './outgoing-snapshot.js';
 import { Peer } from './peer.js';
@@ -134,6 +135,17 @@ export class WsTransport implements Transport {
    * `frame-too-large` above `MAX_FRAME_BYTES`.
    */
   send(to: number, lane: Lane, frame: Uint8Array): SendResult {
+    return this.#send(to, lane, frame);
+  }
+
+  /** The parts are not copied, and must never change. */
+  sendParts(to: number, lane: Lane, parts: readonly Uint8Array[]): SendResult {
+    // A subclass that overrides `send` sees every frame.
+    if (this.send !== WsTransport.prototype.send) return this.send(to, lane, Buffer.concat(parts));
+    return this.#send(to, lane, { parts, length: parts.reduce((sum, part) => sum + part.length, 0) });
+  }
+
+  #send(to: number, lane: Lane, frame: OutgoingFrame): SendResult {
     const peer = this.#peers.get(to);
     if (peer === undefined) return 'unknown-peer';
     if (frame.length > MAX_FRAME_BYTES) {

@@ -62,6 +62,11 @@ export interface Transport {
   /** Accepts frames of up to 32 MiB. The sender does not change the bytes afterwards. */
   send(to: number, lane: Lane, frame: Uint8Array): SendResult;
   /**
+   * Like `send`, for a long frame that consists of these parts. The peer receives it whole. Without this method, the
+   * parts are copied together and passed to `send`.
+   */
+  sendParts?(to: number, lane: Lane, parts: readonly Uint8Array[]): SendResult;
+  /**
    * Resolves when the peer has staged the snapshot. Rejects with a TransportError. A chunk is not read after the next
    * one is requested; its memory may then be reused.
    */

@@ -22,6 +22,7 @@ import { DelegatedSender } from '../snapshots/delegated-sender.js';
 import { SnapshotDelegation } from '../snapshots/snapshot-delegation.js';
 import { SnapshotReceiver } from '../snapshots/snapshot-receiver.js';
 import { SnapshotSender } from '../snapshots/snapshot-sender.js';
+import { sendFrame } from '../wire/outbox.js';
 import { CommitLag } from './commit-lag.js';
 import { MemberFaults } from './member-faults.js';
 import type { NodeEffects } from './node-effects.js';
@@ -156,7 +157,7 @@ export function createComponents<Result, Local>(
         onCancel: (from, id) => delegatedSender.onCancel(from, id),
         onRate: (from, id, bytesPerSecond) => delegatedSender.onRate(from, id, bytesPerSecond),
       },
-      send: (to, lane, frame) => effects.send(to, lane, frame),
+      send: (to, lane, parts) => sendFrame(effects, to, lane, parts),
       sendHeldSoon: effects.sendHeldSoon === undefined ? null : () => effects.sendHeldSoon?.(),
       warn: (text, error) => effects.warn(text, error),
       wake: () => hooks.wake(),

@@ -27,6 +27,8 @@ export interface NodeEffects {
    */
   sendHeldSoon?(): void;
   send(to: number, lane: Lane, frame: Uint8Array): SendResult;
+  /** See `Transport.sendParts`. */
+  sendParts?(to: number, lane: Lane, parts: readonly Uint8Array[]): SendResult;
   readonly streamSnapshot: StreamSnapshot;
   leaderChanged(change: LeaderChange): void;
   confChanged(change: ConfChanged): void;

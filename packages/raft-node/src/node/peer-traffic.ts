@@ -31,7 +31,7 @@ export interface PeerTrafficDeps {
    */
   readonly isLeaving: (id: number) => boolean;
   readonly delegationHandler: DelegationHandler;
-  readonly send: (to: number, lane: Lane, frame: Uint8Array) => SendResult;
+  readonly send: (to: number, lane: Lane, parts: readonly Uint8Array[]) => SendResult;
   /** Calls `sendHeld` soon; null if nothing may be held. */
   readonly sendHeldSoon: (() => void) | null;
   readonly warn: (text: string, error: Error) => void;

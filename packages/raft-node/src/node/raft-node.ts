@@ -17,6 +17,7 @@ import type { CallHandler } from '../requests/peer-calls.js';
 import { checkBytes, checkChange, checkCount, checkTimeout } from '../requests/request-arguments.js';
 import type { Waiter } from '../requests/timer-wheel.js';
 import { paced } from '../snapshots/throttled-chunks.js';
+import { sendFrame } from '../wire/outbox.js';
 import { NodeCore } from './node-core.js';
 import type { ConfChanged, LeaderChange, NodeEffects } from './node-effects.js';
 import { hasQuorum } from './quorum-connectivity.js';
@@ -347,6 +348,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
         this.#clock.after(HOLD_MS, () => this.#core.sendHeld());
       },
       send: (to, lane, frame) => transport.send(to, lane, frame),
+      sendParts: (to, lane, parts) => sendFrame(transport, to, lane, parts),
       streamSnapshot: (to, header, snapshot, done, pace) => {
         const controller = new AbortController();
         const { signal } = controller;

@@ -6,7 +6,7 @@
 import { type ConfState, isMember, Message, MessageType, type RawNode } from '@understudy/raft-core';
 import type { StateMachine, StateSnapshot } from '../contracts/state-machine.js';
 import { type DelegationRequest, encodeStatus } from '../wire/delegation-messages.js';
-import { writeFrame } from '../wire/frame.js';
+import { writeSnapshotHeader } from '../wire/frame.js';
 import type { StreamSnapshot } from './stream-snapshot.js';
 
 export interface DelegatedSenderDeps {
@@ -107,7 +107,7 @@ export class DelegatedSender {
     feed.totalBytes = snapshot.sizeHint;
     feed.abort = stream(
       learner,
-      writeFrame([message], 0, 1, [], self),
+      writeSnapshotHeader(message, self),
       snapshot,
       (error) => {
         snapshot.close();

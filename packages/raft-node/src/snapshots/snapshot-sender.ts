@@ -6,7 +6,7 @@
  */
 import type { ConfState, Message, Snapshot } from '@understudy/raft-core';
 import type { StateMachine, StateSnapshot } from '../contracts/state-machine.js';
-import { writeFrame } from '../wire/frame.js';
+import { writeSnapshotHeader } from '../wire/frame.js';
 import { SnapshotBackoff } from './snapshot-backoff.js';
 import type { SnapshotDelegation } from './snapshot-delegation.js';
 import type { SnapshotPace, StreamSnapshot } from './stream-snapshot.js';
@@ -194,7 +194,7 @@ export class SnapshotSender {
   #sendFromHere(stream: Stream): void {
     const { message, to, view } = stream;
     view.users++;
-    const header = writeFrame([message], 0, 1, [], this.deps.self);
+    const header = writeSnapshotHeader(message, this.deps.self);
     const pace: SnapshotPace = {
       sent: (bytes) => {
         stream.sentBytes += bytes;

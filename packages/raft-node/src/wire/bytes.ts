@@ -7,11 +7,26 @@ import { RaftNodeError } from '../contracts/errors.js';
 /** An integer of 53 bits takes at most this many bytes. */
 export const MAX_VARINT_BYTES = 8;
 
+/** From this length on, one more part in a frame costs less than a copy. */
+export const LONG_BYTES = 16 * 1024;
+
+/** The capacity that `ByteWriter.share` needs for these bytes. */
+export function copiedLength({ length }: Uint8Array): number {
+  return length < LONG_BYTES ? length : 0;
+}
+
+export function joinParts(parts: readonly Uint8Array[]): Uint8Array {
+  return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
+}
+
 /** Writes into a buffer whose capacity the caller has bounded beforehand. */
 export class ByteWriter {
   readonly buffer: Buffer;
   // 0 <= position <= buffer.length
   position = 0;
+  // The parts that are complete, and where the next one begins in the buffer.
+  readonly #parts: Uint8Array[] = [];
+  #partAt = 0;
 
   constructor(capacity: number) {
     this.buffer = Buffer.allocUnsafe(capacity);
@@ -42,8 +57,23 @@ export class ByteWriter {
     this.position += source.length;
   }
 
+  /** Like `bytes`, but long ones become a part of the result without a copy. They must never change. */
+  share(source: Uint8Array): void {
+    if (source.length < LONG_BYTES) {
+      this.bytes(source);
+      return;
+    }
+    this.#parts.push(this.buffer.subarray(this.#partAt, this.position), source);
+    this.#partAt = this.position;
+  }
+
+  finishParts(): readonly Uint8Array[] {
+    if (this.position > this.#partAt) this.#parts.push(this.buffer.subarray(this.#partAt, this.position));
+    return this.#parts;
+  }
+
   finish(): Uint8Array {
-    return this.buffer.subarray(0, this.position);
+    return joinParts(this.finishParts());
   }
 }
 

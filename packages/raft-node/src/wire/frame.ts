@@ -3,8 +3,8 @@
  * byte. An item is a Raft message, a peer call, an answer to one, or the refusal of a proposal.
  */
 import { type Message, MessageType } from '@understudy/raft-core';
-import { ByteReader, ByteWriter, MAX_VARINT_BYTES } from './bytes.js';
-import { messageBound, readMessage, writeMessage } from './message-codec.js';
+import { ByteReader, ByteWriter, joinParts, MAX_VARINT_BYTES } from './bytes.js';
+import { messageBound, readMessage, sharedBytes, writeMessage } from './message-codec.js';
 
 const FRAME_VERSION = 1;
 
@@ -85,16 +85,20 @@ export function readSnapshotHeader(header: Uint8Array, from: number, self: numbe
   return message;
 }
 
-/** One frame of messages [lo, hi) and of items that are bytes already. */
+export function writeSnapshotHeader(message: Message, sender: number): Uint8Array {
+  return joinParts(writeFrame([message], 0, 1, [], sender));
+}
+
+/** One frame of messages [lo, hi) and of items that are bytes already. The data of a long entry is a part of its own. */
 export function writeFrame(
   messages: readonly Message[],
   lo: number,
   hi: number,
   items: readonly Uint8Array[],
   sender: number,
-): Uint8Array {
+): readonly Uint8Array[] {
   let bound = 1;
-  for (let i = lo; i < hi; i++) bound += 1 + messageBound(messages[i] as Message);
+  for (let i = lo; i < hi; i++) bound += 1 + messageBound(messages[i] as Message) - sharedBytes(messages[i] as Message);
   for (let i = 0; i < items.length; i++) bound += (items[i] as Uint8Array).length;
   const writer = new ByteWriter(bound);
   writer.u8(FRAME_VERSION);
@@ -103,7 +107,7 @@ export function writeFrame(
     writeMessage(writer, messages[i] as Message, sender);
   }
   for (let i = 0; i < items.length; i++) writer.bytes(items[i] as Uint8Array);
-  return writer.finish();
+  return writer.finishParts();
 }
 
 export function callItem(callId: number, body: Uint8Array): Uint8Array {

@@ -1,6 +1,6 @@
 /**
  * Raft messages as bytes. A message is its type, a set of flags for the fields that are not zero, and those fields;
- * entries follow with their data copied once. `to` is never sent: it is the end of the stream. `from` is sent only if it is
+ * entries follow with their data. `to` is never sent: it is the end of the stream. `from` is sent only if it is
  * not the sender: proposals and read requests that a member passes on for another.
  */
 import {
@@ -12,7 +12,7 @@ import {
   NO_ENTRIES,
   type Snapshot,
 } from '@understudy/raft-core';
-import { type ByteReader, type ByteWriter, MAX_VARINT_BYTES } from './bytes.js';
+import { type ByteReader, type ByteWriter, copiedLength, MAX_VARINT_BYTES } from './bytes.js';
 
 const HAS_FROM = 1;
 const HAS_TERM = 1 << 1;
@@ -87,6 +87,16 @@ export function messageBound(message: Message): number {
     bound += 1 + (7 + members) * MAX_VARINT_BYTES + snapshot.data.length;
   }
   return bound;
+}
+
+/** The part of `messageBound` that takes no capacity in a writer. */
+export function sharedBytes({ entries }: Message): number {
+  let bytes = 0;
+  for (let i = 0; i < entries.length; i++) {
+    const { data } = entries[i] as Entry;
+    bytes += data.length - copiedLength(data);
+  }
+  return bytes;
 }
 
 export function writeMessage(writer: ByteWriter, message: Message, sender: number): void {
@@ -174,7 +184,7 @@ function writeEntries(writer: ByteWriter, entries: readonly Entry[]): void {
       writer.varint(term);
     }
     writer.varint(entry.data.length);
-    writer.bytes(entry.data);
+    writer.share(entry.data);
   }
 }
 

@@ -8,7 +8,8 @@
  * If writes are further apart, waiting only costs a timer and delays watchers, so it is then tried rarely.
  */
 import { type Message, MessageType, NO_MESSAGES } from '@understudy/raft-core';
-import type { Lane, SendResult } from '../contracts/transport.js';
+import type { Lane, SendResult, Transport } from '../contracts/transport.js';
+import { joinParts, LONG_BYTES } from './bytes.js';
 import { writeFrame } from './frame.js';
 import { messageBound } from './message-codec.js';
 
@@ -19,7 +20,7 @@ const LONE_APPENDS = 16;
 const NO_ITEMS: readonly Uint8Array[] = [];
 
 export interface OutboxSink {
-  send(to: number, lane: Lane, frame: Uint8Array): SendResult;
+  send(to: number, lane: Lane, parts: readonly Uint8Array[]): SendResult;
   /** These messages of one frame were not queued on a stream. */
   onNotSent(to: number, messages: readonly Message[], result: SendResult): void;
   /** Whether a lone empty append may wait. If so, `sendHeld` is to be called soon. */
@@ -171,6 +172,18 @@ export class Outbox {
     }
     return peer;
   }
+}
+
+/** A long frame goes to `sendParts`, which does not copy it. Short ones are cheaper to send in a batch. */
+export function sendFrame(
+  sender: Pick<Transport, 'send' | 'sendParts'>,
+  to: number,
+  lane: Lane,
+  parts: readonly Uint8Array[],
+): SendResult {
+  const isLong = parts.length > 1 || (parts[0] as Uint8Array).length >= LONG_BYTES;
+  if (isLong && sender.sendParts !== undefined) return sender.sendParts(to, lane, parts);
+  return sender.send(to, lane, joinParts(parts));
 }
 
 function isBulk(type: MessageType): boolean {
