@@ -229,3 +229,12 @@ test('a failure is a process warning unless there is a listener', async () => {
   await Promise.allSettled([heard, unheard].map(({ node }) => node.propose(Buffer.from('a'))));
   expect(warn.mock.calls).toEqual([[unheard.node.failure]]);
 });
+
+test('the prefix of a proposal stands before its data, and counts towards its limit', async () => {
+  const apply = ({ data }: { data: Uint8Array }): string => Buffer.from(data).toString();
+  const { node } = await start({ apply }, { maxProposalBytes: 5 });
+  const prefix = Buffer.from('ab');
+  expect(await node.propose(Buffer.from('cde'), { prefix })).toBe('abcde');
+  await expect(node.propose(Buffer.from('cdef'), { prefix })).rejects.toMatchObject({ code: 'too-large' });
+  await expect(node.propose(prefix, { prefix: 'ab' as never })).rejects.toMatchObject({ code: 'invalid-argument' });
+});

@@ -41,6 +41,8 @@ import { LogReplay } from './log-replay.js';
 import { MemoryBudget, type MemoryBudgetDeps } from './memory-budget.js';
 import { Staleness } from './staleness.js';
 
+const NO_BYTES = new Uint8Array(0);
+
 export interface MemberDeps extends MemoryBudgetDeps {
   readonly id: number;
   readonly clusterId: number;
@@ -249,12 +251,14 @@ export class Member extends ReleasedMember implements LocalMember {
     raw: Uint8Array | null,
   ): Promise<Result | Refusal> {
     const caller = command.permission === null ? undefined : identity;
-    const entry = encodeEntry(command, raw ?? command.codec.encode(request), caller);
-    const options = { timeoutMs, leaderTerm, local: command.reusesRequest === true ? request : undefined };
+    const data = raw ?? command.codec.encode(request);
+    // An entry ends with its request.
+    const prefix = encodeEntry(command, NO_BYTES, caller);
+    const options = { timeoutMs, leaderTerm, prefix, local: command.reusesRequest === true ? request : undefined };
     const { operations } = this.metrics;
     const beganMs = performance.now();
     try {
-      const result = (await this.node.propose(entry, options)) as Result | Refusal;
+      const result = (await this.node.propose(data, options)) as Result | Refusal;
       operations.proposed(command, result, beganMs);
       return result;
     } catch (error) {

@@ -133,6 +133,7 @@ export class NodeCore<Result, Local> {
     local: Local | undefined,
     timeoutMs: number,
     done: ProposalDone<Result>,
+    prefix?: Uint8Array,
   ): PendingProposal<Result, Local> | null {
     if (this.#refusal !== null) {
       done(this.#refusal, undefined);
@@ -143,7 +144,7 @@ export class NodeCore<Result, Local> {
       return null;
     }
     this.#wake();
-    return this.#components.proposals.add(data, local, this.#ticks(timeoutMs), done);
+    return this.#components.proposals.add(data, local, this.#ticks(timeoutMs), done, prefix);
   }
 
   readBarrier(timeoutMs: number, done: ReadDone): Waiter | null {

@@ -72,6 +72,8 @@ export interface ProposeOptions<Local> extends CallOptions {
    * unless this member appends it as the leader of this term.
    */
   readonly leaderTerm?: number | undefined;
+  /** Bytes that stand before `data` in the proposal, such as a header. It spares the caller a copy of long data. */
+  readonly prefix?: Uint8Array | undefined;
 }
 
 /**
@@ -197,9 +199,10 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     return request<Result>(options.signal, (answer) => {
       checkBytes('data', data);
       checkTimeout(timeoutMs);
-      const { local, leaderTerm = 0 } = options;
+      const { local, leaderTerm = 0, prefix } = options;
+      if (prefix !== undefined) checkBytes('prefix', prefix);
       checkCount('leaderTerm', leaderTerm);
-      const proposal = this.#core.propose(data, local, timeoutMs, answer);
+      const proposal = this.#core.propose(data, local, timeoutMs, answer, prefix);
       if (proposal !== null) proposal.leaderTerm = leaderTerm;
       return proposal;
     });

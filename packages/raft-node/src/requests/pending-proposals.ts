@@ -97,14 +97,13 @@ export class PendingProposals<Result, Local> {
     local: Local | undefined,
     ticks: number,
     done: ProposalDone<Result>,
+    prefix?: Uint8Array,
   ): PendingProposal<Result, Local> | null {
     const { maxProposalBytes, maxPendingProposals, maxPendingProposalBytes, leaderWaitTicks } = this.limits;
-    const size = data.length + PROPOSAL_HEADER_BYTES;
-    if (data.length > maxProposalBytes) {
-      done(
-        new RaftNodeError('too-large', `proposal of ${data.length} bytes; the limit is ${maxProposalBytes}`),
-        undefined,
-      );
+    const length = (prefix?.length ?? 0) + data.length;
+    const size = length + PROPOSAL_HEADER_BYTES;
+    if (length > maxProposalBytes) {
+      done(new RaftNodeError('too-large', `proposal of ${length} bytes; the limit is ${maxProposalBytes}`), undefined);
       return null;
     }
     if (this.#bySequence.size >= maxPendingProposals || this.#bytes + size > maxPendingProposalBytes) {
@@ -113,7 +112,7 @@ export class PendingProposals<Result, Local> {
       return null;
     }
     const sequence = this.#bySequence.next;
-    const proposal = new PendingProposal(this, sequence, this.header.encode(sequence, data), local, done);
+    const proposal = new PendingProposal(this, sequence, this.header.encode(sequence, data, prefix), local, done);
     proposal.patientUntil = this.wheel.now + leaderWaitTicks;
     this.#bySequence.push(proposal);
     this.#bytes += size;

@@ -15,7 +15,7 @@ const SEQUENCE_AT = 12;
 const SLAB_BYTES = 64 * 1024;
 
 export class ProposalHeader {
-  readonly #prefix: Uint8Array;
+  readonly #origin: Uint8Array;
   /** Payloads are cut from it, up to `#slabUsed` so far. */
   #slab = Buffer.alloc(0);
   #slabUsed = 0;
@@ -24,31 +24,33 @@ export class ProposalHeader {
     readonly proposer: number,
     readonly run: number,
   ) {
-    const prefix = Buffer.alloc(SEQUENCE_AT);
-    prefix[0] = VERSION;
-    prefix.writeUInt32LE(proposer % 2 ** 32, PROPOSER_AT);
-    prefix.writeUIntLE(Math.floor(proposer / 2 ** 32), PROPOSER_AT + 4, 3);
-    prefix.writeUInt32LE(run, RUN_AT);
-    this.#prefix = prefix;
+    const origin = Buffer.alloc(SEQUENCE_AT);
+    origin[0] = VERSION;
+    origin.writeUInt32LE(proposer % 2 ** 32, PROPOSER_AT);
+    origin.writeUIntLE(Math.floor(proposer / 2 ** 32), PROPOSER_AT + 4, 3);
+    origin.writeUInt32LE(run, RUN_AT);
+    this.#origin = origin;
   }
 
   /** 1 <= sequence < 2^48. */
-  encode(sequence: number, data: Uint8Array): Uint8Array {
-    const bytes = this.#allocate(PROPOSAL_HEADER_BYTES + data.length);
-    bytes.set(this.#prefix, 0);
+  encode(sequence: number, data: Uint8Array, prefix?: Uint8Array): Uint8Array {
+    const dataAt = PROPOSAL_HEADER_BYTES + (prefix?.length ?? 0);
+    const bytes = this.#allocate(dataAt + data.length);
+    bytes.set(this.#origin, 0);
     let rest = sequence;
     for (let i = SEQUENCE_AT; i < PROPOSAL_HEADER_BYTES; i++) {
       bytes[i] = rest % 256;
       rest = Math.floor(rest / 256);
     }
-    bytes.set(data, PROPOSAL_HEADER_BYTES);
+    if (prefix !== undefined) bytes.set(prefix, PROPOSAL_HEADER_BYTES);
+    bytes.set(data, dataAt);
     return bytes;
   }
 
   /** The sequence number of a proposal of this process; 0 for any other. */
   ownSequence(payload: Uint8Array): number {
-    const prefix = this.#prefix;
-    for (let i = PROPOSER_AT; i < SEQUENCE_AT; i++) if (payload[i] !== prefix[i]) return 0;
+    const origin = this.#origin;
+    for (let i = PROPOSER_AT; i < SEQUENCE_AT; i++) if (payload[i] !== origin[i]) return 0;
     return sequenceOf(payload);
   }
 
