@@ -94,6 +94,24 @@ it('a short range is read at once', async () => {
   expect(mvcc.stats().readers).toBe(0);
 });
 
+it('a page of large values is encoded at once, and survives the reuse of the memory that it was read from', async () => {
+  const page = { ...all, key: bytes('p'), rangeEnd: bytes('q') };
+  const putPage = (fill: number): void => {
+    for (let at = 0; at < 200; at++) {
+      mvcc.put(PutRequest.create({ key: bytes(`p${at}`), value: Buffer.alloc(at === 50 ? 300_000 : 3000, fill + at) }));
+    }
+  };
+  const encode = (kvs: KeyValue[]): Buffer => Buffer.concat(kvs.map((kv) => KeyValue.encode(kv)));
+  putPage(0);
+  const whole = encode(wholeOf(page));
+  const list = await listOf(page);
+  expect(mvcc.stats().readers).toBe(0);
+  await flushMvcc(memory);
+  putPage(1);
+  expect(measured(list)).toBe(whole.length);
+  expect(encode(rest(list)).equals(whole)).toBe(true);
+});
+
 it('a client that does not read for long does not delay compaction, and continues at the same place', async () => {
   const whole = wholeOf(all);
   const list = await listOf(all);
@@ -189,13 +207,13 @@ async function listWithCorruptRecord(times: number): Promise<StreamedList<KeyVal
   const openRange = vi.spyOn(mvcc, 'openRange');
   const list = await listOf(all);
   const { cursor } = openRange.mock.results[0]?.value ?? {};
-  const next = cursor.next.bind(cursor);
+  const visit = cursor.visit.bind(cursor);
   let [reads, nowMs] = [0, performance.now()];
   vi.spyOn(performance, 'now').mockImplementation(() => ++nowMs);
-  cursor.next = (...args: unknown[]) => {
-    const kvs = next(...args);
+  cursor.visit = (...args: unknown[]) => {
+    const keys = visit(...args);
     if (++reads >= 100 && reads < 100 + times) throw new MvccError('damaged-record', 'a flipped bit');
-    return kvs;
+    return keys;
   };
   return list;
 }

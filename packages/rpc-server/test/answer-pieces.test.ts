@@ -188,3 +188,19 @@ describe('a long answer', () => {
     }
   });
 });
+
+it('a list that encodes itself is sent without a copy, and counts as held in memory', () => {
+  const kvs = keyValues(30, 3000);
+  const encoded = RangeResponse.encode(RangeResponse.create({ kvs }));
+  const left = [encoded];
+  const list = Object.assign(new Streamed(kvs), {
+    nextEncoded: () => left.pop() ?? null,
+    heldBytes: () => encoded.length,
+  });
+  const answer = RangeResponse.create({ header, kvs, count: 30 });
+  const pieces = new AnswerPieces(RangeResponse as MessageType<object>, { ...answer, kvs: list });
+  for (const _ of pieces.measure());
+  const sent = [...pieces.encoded()];
+  expect([sent.includes(encoded), pieces.streamedBytes]).toEqual([true, 0]);
+  expect(Buffer.concat(sent).equals(RangeResponse.encode(answer))).toBe(true);
+});

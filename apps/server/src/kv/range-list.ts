@@ -8,13 +8,11 @@ import { forSlice, type Task } from '@understudy/protocol/internal';
 import { StreamedList } from '@understudy/rpc-server';
 import { errorForReason, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { decodeKeys, EncodedKeys, PIECE_BYTES } from './encoded-keys.js';
 
-/** The longest list that is read before it is sent. */
+/** The longest list that is read before it is sent. A usual page of Kubernetes fits. */
 const SHORT_KEYS = 5000;
-const SHORT_BYTES = 1024 * 1024;
-/** The most keys that are encoded at once. */
-const MAX_KEYS = 1000;
-const MAX_BYTES = 256 * 1024;
+const SHORT_BYTES = 2 * 1024 * 1024;
 /** Keys read between two looks at the clock: a few, since one may take 10 ms if memory is collected meanwhile. */
 const KEYS_PER_STEP = 16;
 /** The same for a walk that reads no values. If it sorts, shorter parts would take longer to merge. */
@@ -34,6 +32,8 @@ const MAX_REREADS = 40;
 const ORDERED_KEY_BYTES = 200;
 const READ_KEY_BYTES = 400;
 
+const NO_BYTES = new Uint8Array(0);
+
 /** What the ranges of one answer keep in memory until it is sent. */
 type Held = { -readonly [Field in keyof Memory]: number };
 
@@ -49,8 +49,9 @@ export function* readRange(
     const { count, request } = cursor;
     const wanted = request.limit > 0 ? Math.min(request.limit, count) : count;
     const kvs: KeyValue[] = [];
-    for (let bytes = 0; kvs.length < SHORT_KEYS && bytes < SHORT_BYTES; ) {
-      const piece = cursor.next(KEYS_PER_STEP, MAX_BYTES);
+    // A list that seems to fit into one piece stays an array, which is sent without further steps.
+    for (let bytes = 0; kvs.length < SHORT_KEYS && bytes * wanted <= PIECE_BYTES * kvs.length; ) {
+      const piece = cursor.next(KEYS_PER_STEP, PIECE_BYTES);
       const pieceBytes = bytesOf(piece);
       for (const kv of piece) kvs.push(kv);
       bytes += pieceBytes;
@@ -58,7 +59,16 @@ export function* readRange(
       if (piece.length === 0 || kvs.length >= wanted) return kvs;
       yield;
     }
-    list = new RangeList(member, cursor, kvs);
+    const keys = new EncodedKeys();
+    for (const kv of kvs) keys.add(kv);
+    while (keys.count < SHORT_KEYS && keys.bytes < SHORT_BYTES) {
+      const bytesBefore = keys.bytes;
+      const read = keys.read(cursor, KEYS_PER_STEP);
+      hold(member, held, 0, keys.bytes - bytesBefore);
+      if (read === 0 || keys.count >= wanted) return keys;
+      yield;
+    }
+    list = new RangeList(member, cursor, keys);
     return list;
   } finally {
     if (list === null) cursor.close();
@@ -119,11 +129,9 @@ class RangeList extends StreamedList<KeyValue> {
   #cursor: RangeCursor | null;
   /** The state that the cursor reads: another one may take its place, out of a snapshot. Null without a cursor. */
   #mvcc: Mvcc | null;
-  /** The keys that were read before the answer began, until they are returned. */
-  #first: readonly KeyValue[];
+  /** Counts all keys that were read, and has those that were not returned yet. */
+  readonly #keys: EncodedKeys;
   #measured = 0;
-  /** Keys returned so far. */
-  #taken = 0;
   /** Keys that the cursor is past. */
   #passed: number;
   #ended = false;
@@ -136,15 +144,15 @@ class RangeList extends StreamedList<KeyValue> {
   #rereads = 0;
   #rereadAtMs = 0;
 
-  /** `first` are the keys that were read from the cursor already. */
-  constructor(member: Pick<Member, 'state'>, cursor: RangeCursor, first: readonly KeyValue[]) {
+  /** `keys` were read from the cursor already. */
+  constructor(member: Pick<Member, 'state'>, cursor: RangeCursor, keys: EncodedKeys) {
     super();
     this.#member = member;
     this.#request = { ...cursor.request, revision: cursor.revision };
     this.#cursor = cursor;
     this.#mvcc = member.state.mvcc;
-    this.#first = first;
-    this.#passed = first.length;
+    this.#keys = keys;
+    this.#passed = keys.count;
     this.#hold = setInterval(() => this.#letCompact(), HOLD_MS).unref();
   }
 
@@ -153,6 +161,10 @@ class RangeList extends StreamedList<KeyValue> {
   }
 
   next(): readonly KeyValue[] | null {
+    return decodeKeys(this.nextEncoded());
+  }
+
+  override nextEncoded(): Uint8Array | null {
     return this.#ended ? null : this.#read((cursor) => this.#next(cursor));
   }
 
@@ -174,8 +186,8 @@ class RangeList extends StreamedList<KeyValue> {
 
   #measure(cursor: RangeCursor, add: (bytes: number) => void): boolean {
     if (this.#measured === 0) {
-      for (const kv of this.#first) add(KeyValue.sizeOf(kv));
-      this.#measured = this.#first.length;
+      this.#keys.measure(add);
+      this.#measured = this.#keys.count;
     }
     if (!this.#advance(cursor, this.#measured)) return true;
     const visit = (kv: KeyValue, valueBytes: number): void => {
@@ -191,38 +203,34 @@ class RangeList extends StreamedList<KeyValue> {
     return more;
   }
 
-  #next(cursor: RangeCursor): readonly KeyValue[] | null {
-    let kvs = this.#first.slice(this.#taken, this.#taken + MAX_KEYS);
-    if (kvs.length === 0) {
-      this.#first = [];
-      const read = this.#readOn(cursor);
-      if (read === null) return [];
-      kvs = read;
-    }
-    this.#taken += kvs.length;
-    if (kvs.length > 0) return kvs;
+  #next(cursor: RangeCursor): Uint8Array | null {
+    const piece = this.#keys.nextEncoded();
+    if (piece !== null) return piece;
+    if (this.#readOn(cursor)) return this.#keys.nextEncoded() ?? NO_BYTES;
     this.close();
     return null;
   }
 
   /**
-   * Null if it takes another step. A corrupt record gets time to be repaired: gRPC clients take an error in the middle of a
+   * Reads for one slice of time at most; false at the end. A corrupt record gets time to be repaired: gRPC clients take an error in the middle of a
    * message for a broken stream, and do not retry.
    */
-  #readOn(cursor: RangeCursor): KeyValue[] | null {
-    if (performance.now() < this.#rereadAtMs) return null;
+  #readOn(cursor: RangeCursor): boolean {
+    const keys = this.#keys;
+    const before = keys.count;
+    if (performance.now() < this.#rereadAtMs) return true;
     try {
-      if (!this.#advance(cursor, this.#taken)) return null;
-      const kvs = readSome(cursor, MAX_KEYS, MAX_BYTES);
-      this.#passed += kvs.length;
+      if (!this.#advance(cursor, before)) return true;
+      forSlice(() => keys.read(cursor, KEYS_PER_STEP) > 0 && !keys.hasPiece);
+      this.#passed = keys.count;
       this.#rereads = 0;
-      return kvs;
+      return keys.count > before;
     } catch (error) {
       if (!isDamagedRecord(error) || ++this.#rereads > MAX_REREADS) throw error;
       this.#rereadAtMs = performance.now() + REREAD_MS;
       cursor.rewind();
       this.#passed = 0;
-      return null;
+      return true;
     }
   }
 

@@ -127,6 +127,22 @@ export class RangeCursor {
   }
 
   /**
+   * Like `next`, but copies nothing: each result is valid only during its call of `visit`, which must not use the state.
+   * Returns the number of results; 0 is the end.
+   */
+  visit(maxKeys: number, maxBytes: number, visit: (kv: KeyValue) => void): number {
+    let keys = 0;
+    for (let bytes = 0; keys < maxKeys && bytes < maxBytes; keys++) {
+      const candidate = this.nextCandidate();
+      if (candidate === null) break;
+      const kv = candidate.peek(this.state, this.request.keysOnly);
+      bytes += kv.key.length + kv.value.length;
+      visit(kv);
+    }
+    return keys;
+  }
+
+  /**
    * Like `next`, but reads no values: `visit` gets each result with an empty value, and the length that the value has. The
    * result is valid only during the call. False at the end. After `rewind`, `next` returns the same results.
    */

@@ -56,6 +56,11 @@ export class Candidate {
     return entry.isNewest(position) ? keyOnly(entry) : keyValueOf(state.reader.peek(entry, position), true);
   }
 
+  /** Like `keyValue`, without a copy. Valid until the next read. */
+  peek(state: KvState, keysOnly: boolean): KeyValue {
+    return keysOnly ? this.outline(state) : keyValueOf(state.reader.peek(this.entry, this.position), false);
+  }
+
   keyValue(state: KvState, keysOnly: boolean): KeyValue {
     const { entry, position } = this;
     if (keysOnly && entry.isNewest(position)) return keyOnly(entry);

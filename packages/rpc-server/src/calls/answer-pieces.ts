@@ -99,7 +99,7 @@ export class AnswerPieces {
       if (value instanceof StreamedList) {
         const before = bytes;
         while (value.measure(add)) yield;
-        this.streamedBytes += bytes - before;
+        this.streamedBytes += bytes - before - (value.heldBytes?.() ?? 0);
       } else if (isDeep(field)) {
         for (const inner of elementsOf(field, value)) {
           const length = yield* this.#measure((field.messageType as () => MessageType<object>)(), inner);
@@ -127,7 +127,12 @@ export class AnswerPieces {
         continue;
       }
       const { field, value } = part;
-      if (isDeep(field)) {
+      if (value instanceof StreamedList && value.nextEncoded !== undefined) {
+        for (let piece = value.nextEncoded(); piece !== null; piece = value.nextEncoded()) {
+          yield piece;
+          yield null;
+        }
+      } else if (isDeep(field)) {
         for (const inner of elementsOf(field, value)) {
           yield tagOf(field);
           yield varintOf(this.#lengths.get(inner) as number);
@@ -153,18 +158,23 @@ function* joined<Piece extends Uint8Array | string>(
 ): Generator<Piece, void> {
   let waiting: Piece[] = [];
   let length = 0;
+  const take = (): Piece => {
+    const taken = waiting;
+    waiting = [];
+    length = 0;
+    return taken.length === 1 ? (taken[0] as Piece) : join(taken);
+  };
   for (const piece of pieces) {
     if (piece !== null) {
+      // Joining would copy a large piece.
+      if (piece.length >= SMALL_PIECE && waiting.length > 0) yield take();
       waiting.push(piece);
       length += piece.length;
       if (length < SMALL_PIECE) continue;
     }
-    if (waiting.length === 0) continue;
-    yield waiting.length === 1 ? (waiting[0] as Piece) : join(waiting);
-    waiting = [];
-    length = 0;
+    if (waiting.length > 0) yield take();
   }
-  if (waiting.length > 0) yield join(waiting);
+  if (waiting.length > 0) yield take();
 }
 
 function* jsonOf(type: MessageType<object>, message: object): Pieces<string> {

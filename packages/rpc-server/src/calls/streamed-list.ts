@@ -12,6 +12,15 @@ export abstract class StreamedList<Element extends object> {
   /** The next elements; none if they take another call; null at the end. Throws what an RPC can fail with. */
   abstract next(): readonly Element[] | null;
 
+  /**
+   * Like `next`, but returns the elements in protobuf, each behind the tag of the list's field and its length. If a list
+   * has this method, transports that send protobuf call it in place of `next`. The bytes must never change.
+   */
+  nextEncoded?(): Uint8Array | null;
+
+  /** The bytes of the list that are in memory already. They count towards the limit for unread answers. */
+  heldBytes?(): number;
+
   /** Must be called when the answer is sent, or if it is not sent. */
   abstract close(): void;
 }
