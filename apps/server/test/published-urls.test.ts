@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { addressWarnings } from '../src/config/address-warnings.js';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveFlags } from '../src/config/config.js';
+import { configWarnings } from '../src/config/config-warnings.js';
 
 // 192.0.2.0/24 is kept for documents: no machine has such an address. Nothing here is dialled.
 function configOf(line: string, ownHost: string | null = null): Config {
@@ -88,4 +89,15 @@ describe('a published URL', () => {
   ])('is warned of with %j', async (line, warning) => {
     expect(await warningsOf(line)).toEqual([expect.stringMatching(warning)]);
   });
+});
+
+it.each([
+  ['', []],
+  ['--auto-tls', ['--listen-client-urls']],
+  ['--peer-auto-tls', ['--listen-peer-urls']],
+  ['--auto-tls --listen-client-urls https://127.0.0.1:2379,http://127.0.0.1:2381', []],
+  ['--peer-auto-tls --initial-advertise-peer-urls https://127.0.0.1:2380', []],
+])('a certificate for a port without an https URL gets a warning: "%s"', async (line, flags) => {
+  const warnings = await configWarnings(configOf(line));
+  expect(warnings).toEqual(flags.map((flag) => ({ code: 'unencrypted-port', text: expect.stringContaining(flag) })));
 });

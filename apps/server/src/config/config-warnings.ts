@@ -10,7 +10,22 @@ interface ConfigWarning {
 
 /** Never rejects. */
 export async function configWarnings(config: Config): Promise<ConfigWarning[]> {
-  return [...secretWarnings(config), ...(await addressWarnings(config))];
+  return [...secretWarnings(config), ...tlsWarnings(config), ...(await addressWarnings(config))];
+}
+
+/** A certificate alone encrypts no port: the default URLs have http. */
+function* tlsWarnings(config: Config): Generator<ConfigWarning> {
+  const ports = [
+    { callers: 'clients', flag: '--listen-client-urls', tls: config.clientTls, urls: config.listenClientUrls },
+    { callers: 'peers', flag: '--listen-peer-urls', tls: config.peerTls, urls: config.listenPeerUrls },
+  ];
+  for (const { callers, flag, tls, urls } of ports) {
+    if (tls === null || urls.some((url) => /^(https|unixs):/.test(url))) continue;
+    yield {
+      code: 'unencrypted-port',
+      text: `this machine has a certificate for ${callers}, but serves them without TLS at ${urls.join(',')}; give ${flag} an https URL`,
+    };
+  }
 }
 
 export function* secretWarnings({
