@@ -72,7 +72,7 @@ const MAX_CACHE_BYTES = 128 * 1024 * 1024;
 const CACHE_SHARE = 1 / 8;
 
 /**
- * Small flushes: each is in memory three times on its way to the disk, the allocator keeps the most that was ever needed,
+ * Small flushes: each is in memory until it is on the disk, the allocator keeps the most that was ever needed,
  * and a start applies again what was not flushed.
  */
 const FLUSH_ENTRIES = 1500;
