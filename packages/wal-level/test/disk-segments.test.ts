@@ -61,13 +61,30 @@ test('a segment file that grew for a large write is not reused', async () => {
 test('a segment that began empty is reused if it has grown to most of the usual size', async () => {
   const options = { folder: await temporaryDirectory(), mark: '0'.repeat(16), spareBytes: 100, readOnly: false };
   const segments = new DiskSegments({ disk: systemDisk }, options);
-  for (const segment of [1, 2]) await completed((done) => segments.make(segment, 0, done));
+  for (const segment of [1, 2]) await completed((done) => segments.makeGrowing(segment, 100, done));
   await completed((done) => segments.writeParts(1, 0, [new Uint8Array(50), new Uint8Array(1)], done));
   await completed((done) => segments.write(2, 0, new Uint8Array(50), done));
   for (const segment of [1, 2]) await completed((done) => segments.remove(segment, done));
   expect(await readdir(options.folder)).toEqual(['spare-1']);
-  await completed((done) => segments.make(3, 0, done));
+  await completed((done) => segments.makeGrowing(3, 100, done));
   expect(await readdir(options.folder)).toEqual([segments.nameOf(3)]);
+  await segments.closeFiles();
+});
+
+test('large files are kept only with ample space, across a restart, and only while frames are large', async () => {
+  const options = { folder: await temporaryDirectory(), mark: '0'.repeat(16), spareBytes: 100, readOnly: false };
+  const free = [2 ** 30, 2 ** 30, 2 ** 30 - 1];
+  const disk = { ...systemDisk, freeBytes: async () => free.shift() ?? 0 };
+  const before = new DiskSegments({ disk }, options);
+  for (const segment of [1, 2, 3]) await completed((done) => before.make(segment, 800, done));
+  for (const segment of [1, 2, 3]) await completed((done) => before.remove(segment, done));
+  expect(await readdir(options.folder)).toEqual(['spare-1', 'spare-2']);
+  const segments = new DiskSegments({ disk }, options);
+  await segments.spares.load();
+  await completed((done) => segments.makeGrowing(4, 800, done));
+  expect(await readdir(options.folder)).toEqual([segments.nameOf(4), 'spare-1']);
+  await completed((done) => segments.make(5, 100, done));
+  expect(await readdir(options.folder)).toEqual([segments.nameOf(4), segments.nameOf(5)]);
   await segments.closeFiles();
 });
 

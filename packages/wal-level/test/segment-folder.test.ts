@@ -166,7 +166,7 @@ describe('files of segments', () => {
     const { folder, files, make } = await filesOn(systemDisk);
     const names = ['notes.txt', 'spare-1', 'spare-1.copy'];
     for (const name of names) await writeFile(join(folder, name), name.padEnd(100));
-    files.keepSpares(names);
+    await files.spares.load();
     await make(2, 50);
     await make(3);
     await make(4);

@@ -1,5 +1,5 @@
 /** Where a frame goes, and when segments are made and removed. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { SegmentSequence } from '../src/segments/segment-sequence.js';
 import { ManualSegments } from './manual-segments.js';
 
@@ -50,6 +50,26 @@ describe('the next segment', () => {
     device.end('make 3 of 0');
     for (const bytes of [50, 50, 50]) write(sequence, bytes);
     expect([device.calls, sequence.newest]).toEqual([['make 3 of 0', 'make 4 of 400'], 3]);
+  });
+
+  test('begins early if a growing segment gets many small frames', () => {
+    const { device, sequence } = sequenceOf({ last: 2 });
+    for (const bytes of [100, 50, 50]) write(sequence, bytes);
+    device.end('make 3 of 0');
+    write(sequence, 1);
+    device.end('make 4 of 400');
+    for (const bytes of [1, 1]) write(sequence, bytes);
+    expect([sequence.newest, sequence.place(1).segment]).toEqual([3, 4]);
+  });
+
+  test.each([
+    [255, 200],
+    [256, 6400],
+  ])('for large frames, after %i segments of 100 bytes, may grow to %i', (segment, bytes) => {
+    const { device, sequence } = sequenceOf({ last: segment + 1, segment });
+    const { makeGrowing } = Object.assign(device, { makeGrowing: vi.fn() });
+    for (const frameBytes of [100, 100]) write(sequence, frameBytes);
+    expect(makeGrowing).toHaveBeenCalledExactlyOnceWith(segment + 2, bytes, expect.any(Function));
   });
 
   test('is retried at the minimum size after a failed allocation; the one after it grows again', () => {

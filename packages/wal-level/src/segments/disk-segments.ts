@@ -1,19 +1,14 @@
 /**
  * Segments as files of a folder. A name has the number of the segment and the mark of the log, so that both are known
- * whatever the content is. Some removed files are kept for later segments, which saves writing zeros.
+ * whatever the content is.
  */
 import { join } from 'node:path';
 import { type Disk, type Done, type LogFile, StoreError } from '@understudy/store';
 import { writeParts } from '@understudy/store/internal';
 import type { ReadDone, SegmentDevice } from './segment-device.js';
+import { SpareFiles } from './spare-files.js';
 
 const NAME = /^(\d{10,16})-([0-9a-f]{16})\.segment$/;
-const SPARE = /^spare-\d+$/;
-/** A compaction removes many segments at once: some 17 for 10,000 of Kubernetes' writes. */
-const MAX_SPARES = 32;
-/** With less free space than this, only `FEW_SPARES` files are kept for reuse. */
-const AMPLE_BYTES = 1024 ** 3;
-const FEW_SPARES = 4;
 
 export interface SegmentName {
   readonly segment: number;
@@ -47,7 +42,7 @@ export interface DiskSegmentsDeps {
 export interface DiskSegmentsOptions {
   readonly folder: string;
   readonly mark: string;
-  /** Only files of this size, or of more than half of it, are kept for later segments. */
+  /** The usual size of a segment. Much smaller files are not kept for later segments. */
   readonly spareBytes: number;
   readonly readOnly: boolean;
 }
@@ -56,17 +51,12 @@ export class DiskSegments implements SegmentDevice {
   readonly #disk: Disk;
   readonly #options: DiskSegmentsOptions;
   readonly #open = new Map<number, OpenSegment>();
-  // Names of files that are kept for later segments.
-  #spares: string[] = [];
+  readonly spares: SpareFiles;
 
   constructor({ disk }: DiskSegmentsDeps, options: DiskSegmentsOptions) {
     this.#disk = disk;
     this.#options = options;
-  }
-
-  /** Uses the files that were kept before the log was opened. */
-  keepSpares(names: readonly string[]): void {
-    this.#spares = names.filter((name) => SPARE.test(name));
+    this.spares = new SpareFiles(disk, options.folder, options.spareBytes);
   }
 
   /** An existing segment, with the size of its file. */
@@ -110,7 +100,11 @@ export class DiskSegments implements SegmentDevice {
   }
 
   make(segment: number, bytes: number, done: Done): void {
-    settle(this.#make(segment, bytes), done);
+    settle(this.#make(segment, bytes, bytes), done);
+  }
+
+  makeGrowing(segment: number, bytes: number, done: Done): void {
+    settle(this.#make(segment, bytes, 0), done);
   }
 
   remove(segment: number, done: Done): void {
@@ -121,33 +115,20 @@ export class DiskSegments implements SegmentDevice {
     settle(this.closeFiles(), done);
   }
 
-  async #make(segment: number, bytes: number): Promise<void> {
+  async #make(segment: number, bytes: number, zeroBytes: number): Promise<void> {
     const path = this.#path(segment);
-    const { folder, spareBytes } = this.#options;
-    const spare = bytes === 0 || bytes === spareBytes ? this.#spares.pop() : undefined;
-    if (spare === undefined) await this.#disk.allocate(path, bytes);
-    else await this.#disk.rename(join(folder, spare), path);
-    return this.open(segment, spare === undefined ? bytes : spareBytes);
+    // Zeros are for small frames, which need no large files.
+    if (zeroBytes > 0) await this.spares.deleteLarge();
+    if (await this.spares.take(path, bytes)) return this.open(segment, bytes);
+    await this.#disk.allocate(path, zeroBytes);
+    return this.open(segment, zeroBytes);
   }
 
   async #remove(segment: number): Promise<void> {
     const open = this.#get(segment);
     this.#open.delete(segment);
     await closed(open);
-    const path = this.#path(segment);
-    const { folder, spareBytes } = this.#options;
-    const isReusable = open.bytes > spareBytes / 2 && open.bytes <= spareBytes;
-    if (!isReusable || !(await this.#wantsSpare())) return this.#disk.remove(path);
-    const spare = `spare-${segment}`;
-    await this.#disk.rename(path, join(folder, spare));
-    this.#spares.push(spare);
-  }
-
-  async #wantsSpare(): Promise<boolean> {
-    if (this.#spares.length < FEW_SPARES) return true;
-    if (this.#spares.length >= MAX_SPARES) return false;
-    const freeBytes = await this.#disk.freeBytes?.(this.#options.folder).catch(() => 0);
-    return (freeBytes ?? 0) >= AMPLE_BYTES;
+    await this.spares.offer(this.#path(segment), segment, open.bytes);
   }
 
   async closeFiles(): Promise<void> {

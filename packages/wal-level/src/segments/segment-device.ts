@@ -12,8 +12,10 @@ export interface SegmentDevice {
   writeParts?(segment: number, position: number, parts: readonly Uint8Array[], done: Done): void;
   readSync(segment: number, position: number, length: number): Uint8Array;
   read(segment: number, position: number, length: number, done: ReadDone): void;
-  /** Allocates a segment of `bytes`, which may be 0, in the background. It is durable when `done` is called. */
+  /** Allocates a segment of `bytes` in the background; it is durable when `done` is called. */
   make(segment: number, bytes: number, done: Done): void;
+  /** Like `make`, but a new file is empty and will grow to `bytes`. Without it, `make` is asked for 0 bytes. */
+  makeGrowing?(segment: number, bytes: number, done: Done): void;
   /** Deletes the oldest segment, or keeps its file for a later `make`. */
   remove(segment: number, done: Done): void;
   /** Waits for running calls. */

@@ -5,16 +5,28 @@
  * A new segment is filled with zeros, which makes small writes faster. After a segment of large frames, the zeros would
  * only double the bytes written, so new segments begin as empty files.
  */
+import type { Done } from '@understudy/store';
 import type { SegmentDevice } from './segment-device.js';
 
 /** The next segment is made once this part of the present one is used. */
 const MAKE_AT = 0.75;
+/**
+ * Making a file takes several syncs. So in a long log, a segment for large frames has this many times the usual size. A
+ * short log keeps small segments, since its space is freed a segment at a time.
+ */
+export const LARGE_SEGMENT_FACTOR = 8;
+const LONG_LOG_FACTOR = 4 * LARGE_SEGMENT_FACTOR;
 /** How far a segment may grow if no other can be made. A start reads each file at once, which works up to 2 GiB. */
 const MAX_GROWN_BYTES = 2 ** 30;
 
 export interface SegmentSize {
   readonly segment: number;
   readonly bytes: number;
+}
+
+interface PlannedSegment extends SegmentSize {
+  /** Made for large frames, without zeros. */
+  readonly isGrowing?: boolean;
 }
 
 /** Segments grow with the log, so that a new log writes little: each has twice the size of the one before. */
@@ -38,11 +50,11 @@ export class SegmentSequence {
   readonly #device: SegmentDevice;
   readonly #sizes: SegmentSizes;
   readonly #onIdle: () => void;
-  // From the oldest to the one that is written.
-  #segments: readonly number[];
-  #written: SegmentSize;
+  // The segments before the one that is written, with the bytes that they use.
+  #earlier: readonly SegmentSize[];
+  #written: PlannedSegment;
   #end: number;
-  #next: SegmentSize | null;
+  #next: PlannedSegment | null;
   // Once the present segment is filled up to here, the next one is made.
   #makeAt: number;
   // What this process has written to the present segment.
@@ -65,7 +77,7 @@ export class SegmentSequence {
     this.#device = device;
     this.#sizes = sizes;
     this.#onIdle = onIdle;
-    this.#segments = segments.slice(0, at + 1).map(({ segment }) => segment);
+    this.#earlier = segments.slice(0, at);
     this.#written = segments[at] as SegmentSize;
     this.#end = end;
     this.#next = segments[at + 1] ?? null;
@@ -78,7 +90,7 @@ export class SegmentSequence {
   }
 
   get length(): number {
-    return this.#segments.length;
+    return this.#earlier.length + 1;
   }
 
   /** Whether nothing runs in the background. */
@@ -94,7 +106,7 @@ export class SegmentSequence {
   /** The place of the next frame. A frame that is longer than a segment makes its file longer. */
   place(frameBytes: number): { readonly segment: number; readonly position: number } {
     const next = this.#next;
-    if (this.#end > 0 && this.#end + frameBytes > this.#written.bytes && next !== null) this.#begin(next);
+    if (next !== null && this.#end > 0 && this.#endsBefore(frameBytes)) this.#begin(next);
     return { segment: this.#written.segment, position: this.#end };
   }
 
@@ -108,10 +120,10 @@ export class SegmentSequence {
 
   /** Removes all segments before `needed`, oldest first. The durable log must need no record of them. */
   removeBefore(needed: number): void {
-    const oldest = this.#segments[0] as number;
-    if (oldest >= needed || this.#removing || this.#stopped) return;
+    const oldest = this.#earlier[0]?.segment;
+    if (oldest === undefined || oldest >= needed || this.#removing || this.#stopped) return;
     this.#removing = true;
-    this.#segments = this.#segments.slice(1);
+    this.#earlier = this.#earlier.slice(1);
     this.#device.remove(oldest, (error) => {
       this.#removing = false;
       this.#failure ??= error;
@@ -125,32 +137,48 @@ export class SegmentSequence {
     this.#stopped = true;
   }
 
-  #begin(next: SegmentSize): void {
+  /** A growing segment also ends once it has too many frames for them to be large, since small writes are slow there. */
+  #endsBefore(frameBytes: number): boolean {
+    const { bytes, isGrowing } = this.#written;
+    return this.#end + frameBytes > bytes || (isGrowing === true && this.#frames * this.#sizes.largeFrameBytes > bytes);
+  }
+
+  #begin(next: PlannedSegment): void {
     this.#hadLargeFrames = this.#frames > 0 && this.#frameBytes >= this.#frames * this.#sizes.largeFrameBytes;
     this.#frames = 0;
     this.#frameBytes = 0;
-    this.#segments = [...this.#segments, next.segment];
+    this.#earlier = [...this.#earlier, { segment: this.#written.segment, bytes: this.#end }];
     this.#written = next;
-    // A few large frames fill a segment, so its successor is needed soon.
-    this.#makeAt = this.#hadLargeFrames ? 0 : next.bytes * MAKE_AT;
+    // A few large frames fill a segment, and a growing one may end early.
+    this.#makeAt = this.#hadLargeFrames || next.isGrowing === true ? 0 : next.bytes * MAKE_AT;
     this.#end = 0;
     this.#next = null;
+  }
+
+  #nextBytes(): number {
+    const { firstBytes, maxBytes } = this.#sizes;
+    if (this.#lacksRoom) return firstBytes;
+    const logBytes = this.#earlier.reduce((sum, { bytes }) => sum + bytes, 0);
+    if (this.#hadLargeFrames && logBytes >= LONG_LOG_FACTOR * maxBytes) return LARGE_SEGMENT_FACTOR * maxBytes;
+    // The file of the present one may have been cut.
+    return Math.min(maxBytes, Math.max(firstBytes, 2 * this.#written.bytes));
   }
 
   #makeNext(): void {
     this.#making = true;
     const segment = this.#written.segment + 1;
-    const { firstBytes, maxBytes } = this.#sizes;
-    // The file of the present one may have been cut.
-    const bytes = this.#lacksRoom ? firstBytes : Math.min(maxBytes, Math.max(firstBytes, 2 * this.#written.bytes));
-    this.#device.make(segment, this.#hadLargeFrames ? 0 : bytes, (error) => {
+    const bytes = this.#nextBytes();
+    const isGrowing = this.#hadLargeFrames;
+    const made: Done = (error) => {
       this.#making = false;
       this.#lacksRoom = error !== null;
-      if (error === null) this.#next = { segment, bytes };
+      if (error === null) this.#next = { segment, bytes, isGrowing };
       else if (this.#end >= MAX_GROWN_BYTES) this.#failure ??= error;
       // If the disk is full, the present segment goes on, until a write fails too, or there is room for a small one.
-      else this.#makeAt = this.#end + firstBytes / 4;
+      else this.#makeAt = this.#end + this.#sizes.firstBytes / 4;
       this.#onIdle();
-    });
+    };
+    if (isGrowing && this.#device.makeGrowing !== undefined) this.#device.makeGrowing(segment, bytes, made);
+    else this.#device.make(segment, isGrowing ? 0 : bytes, made);
   }
 }
