@@ -32,7 +32,7 @@ export class ProposalHeader {
     this.#origin = origin;
   }
 
-  /** 1 <= sequence < 2^48. */
+  /** 1 <= sequence < 2^48. The result never changes, so the log and the sockets use it without a copy. */
   encode(sequence: number, data: Uint8Array, prefix?: Uint8Array): Uint8Array {
     const dataAt = PROPOSAL_HEADER_BYTES + (prefix?.length ?? 0);
     const bytes = this.#allocate(dataAt + data.length);
