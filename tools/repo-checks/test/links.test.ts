@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { ROOT } from './manifests.js';
 
 const NOT_OURS = /^(\.|node_modules$|dist$|data$|target$)/;
+const MANUAL_PAGE = /\bdocs\/[\w/-]+\.md(#[\w-]+)?/g;
 
 function documentsIn(folder: string): string[] {
   return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
@@ -41,4 +42,13 @@ it('every relative link in a document leads to a file and a heading that exist',
   );
   expect(links.length).toBeGreaterThan(100);
   expect(links.filter(({ from, link }) => !resolves(from, link))).toEqual([]);
+});
+
+it('every page of the manual that the chart, the alerts and the other deployment files name exists', () => {
+  const files = readdirSync(join(ROOT, 'deploy'), { recursive: true, withFileTypes: true });
+  const pages = files
+    .filter((file) => file.isFile())
+    .flatMap(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8').match(MANUAL_PAGE) ?? []);
+  expect(pages.length).toBeGreaterThan(5);
+  expect(pages.filter((page) => !resolves('README.md', page))).toEqual([]);
 });
