@@ -2,6 +2,7 @@
 import type { RestoredMember } from '@understudy/data-dir';
 import type { Command } from 'commander';
 import { type Io, lineWriter } from '../io.js';
+import { counted } from '../snapshots/summary.js';
 
 export interface MemberFlags {
   name: string;
@@ -31,7 +32,7 @@ export function memberOptions({ name, dataDir = `${name}.understudy`, ...flags }
 }
 
 export function restoredLine({ snapshot, revision, memberId, clusterId }: RestoredMember, dataDir: string): string {
-  return `Restored ${snapshot.keys} keys at revision ${revision} to ${dataDir}: member ${memberId} of cluster ${clusterId}`;
+  return `Restored ${counted(snapshot.keys, 'key')} at revision ${revision} to ${dataDir}: member ${memberId} of cluster ${clusterId}`;
 }
 
 /** `what` is restored. */

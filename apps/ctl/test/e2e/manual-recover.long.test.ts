@@ -29,7 +29,7 @@ const PLAIN: Setup = {
   name: 'without TLS',
   isSkipped: false,
   start: START_VOTERS,
-  create: () => threeVoters(4),
+  create: () => threeVoters(5),
   adapt: (commands) => commands,
 };
 
@@ -42,7 +42,7 @@ const SECURE: Setup = {
   async create() {
     const operator = await Operator.of(5);
     for (const commands of [CERTIFICATES, START_WITH_TLS, USERS]) await operator.follow(commands);
-    await operator.run(1, 'for n in 2 3 4; do scp root.password 10.0.0.$n:; done');
+    await operator.run(1, 'for n in 2 3 5; do scp root.password 10.0.0.$n:; done');
     await operator.run(1, this.adapt('ctl put hello world'));
     return operator;
   },
@@ -67,7 +67,7 @@ const withFlags = (commands: string, flags: string): string => `${commands.trimE
 /** Returns the flags that the servers have gained. */
 async function enableBackups(operator: Operator, setup: Setup): Promise<string> {
   const mount = `mkdir -p ../volume/understudy; mount --bind ../volume ${BACKUPS}`;
-  for (const n of [...VOTERS, 4]) await operator.run(n, mount);
+  for (const n of [...VOTERS, 5]) await operator.run(n, mount);
   const next = read('backup.md', 'Enable backups');
   await operator.follow(next());
   const [, flags = ''] = next().commands.split('understudy ... ');
@@ -93,6 +93,13 @@ async function startNewCluster(operator: Operator, setup: Setup, flags = ''): Pr
   await operator.follow(withFlags(next().commands, flags));
   await operator.follow(next());
   await expectRestoredKey(operator, setup);
+}
+
+/** The old versions free too little, so the operator deletes keys and runs the commands again. */
+async function freeSpace(operator: Operator, block: Block): Promise<void> {
+  await operator.attempt(1, block.commands);
+  await operator.run(1, 'ctl del --prefix old/');
+  await operator.follow(block);
 }
 
 async function expectRestoredKey(operator: Operator, { adapt }: Setup): Promise<void> {
@@ -149,7 +156,7 @@ describeManual('upgrades and recovery', () => {
 
         const drill = read('backup.md', 'Run a restore drill');
         const login = setup === SECURE ? '--user root:$(cat root.password)' : '';
-        await operator.run(1, 'scp backup.key 10.0.0.4:');
+        await operator.run(1, 'scp backup.key 10.0.0.5:');
         await operator.follow(drill());
         const get = drill();
         await operator.follow({ ...get, commands: withFlags(get.commands, login) });
@@ -194,7 +201,7 @@ describeManual('upgrades and recovery', () => {
     expect((await operator.attempt(1, putLarge('old/', 5))).stdout).toContain('mvcc: database space exceeded');
 
     await operator.follow(next(), { repeat: true });
-    await operator.follow(next());
+    await freeSpace(operator, next());
     await operator.run(1, putLarge('new/', 1));
   });
 
@@ -214,7 +221,7 @@ describeManual('upgrades and recovery', () => {
     await operator.follow(start, { on: [1] });
 
     await operator.sees(1, /DISK NOSPACE/, next().commands);
-    await operator.follow(next());
+    await freeSpace(operator, next());
     await operator.sees(1, /^OK\n/, 'ctl put hello world');
   });
 });
