@@ -71,22 +71,28 @@ test('a segment that began empty is reused if it has grown to most of the usual 
   await segments.closeFiles();
 });
 
-test('large files are kept only with ample space, across a restart, and only while frames are large', async () => {
-  const options = { folder: await temporaryDirectory(), mark: '0'.repeat(16), spareBytes: 100, readOnly: false };
-  const free = [2 ** 30, 2 ** 30, 2 ** 30 - 1];
-  const disk = { ...systemDisk, freeBytes: async () => free.shift() ?? 0 };
-  const before = new DiskSegments({ disk }, options);
-  for (const segment of [1, 2, 3]) await completed((done) => before.make(segment, 800, done));
-  for (const segment of [1, 2, 3]) await completed((done) => before.remove(segment, done));
-  expect(await readdir(options.folder)).toEqual(['spare-1', 'spare-2']);
-  const segments = new DiskSegments({ disk }, options);
-  await segments.spares.load();
-  await completed((done) => segments.makeGrowing(4, 800, done));
-  expect(await readdir(options.folder)).toEqual([segments.nameOf(4), 'spare-1']);
-  await completed((done) => segments.make(5, 100, done));
-  expect(await readdir(options.folder)).toEqual([segments.nameOf(4), segments.nameOf(5)]);
-  await segments.closeFiles();
-});
+test.each(['small frames', 'little free space', 'a start'] as const)(
+  'large files are kept and reused until %s',
+  async (end) => {
+    const options = { folder: await temporaryDirectory(), mark: '0'.repeat(16), spareBytes: 100, readOnly: false };
+    const countSpares = async () => (await readdir(options.folder)).filter((name) => name.startsWith('spare')).length;
+    let freeBytes = 2 ** 30;
+    const disk = { ...systemDisk, freeBytes: async () => freeBytes };
+    const segments = new DiskSegments({ disk }, options);
+    for (const segment of [1, 2]) await completed((done) => segments.make(segment, 800, done));
+    for (const segment of [1, 2]) await completed((done) => segments.remove(segment, done));
+    await completed((done) => segments.makeGrowing(3, 800, done));
+    expect(await countSpares()).toBe(1);
+    if (end === 'small frames') await completed((done) => segments.make(4, 100, done));
+    else if (end === 'a start') await new DiskSegments({ disk }, options).spares.load();
+    else {
+      freeBytes -= 1;
+      await completed((done) => segments.remove(3, done));
+    }
+    expect(await countSpares()).toBe(0);
+    await segments.closeFiles();
+  },
+);
 
 test('the data of a long entry reaches its file without a copy', async () => {
   const writeParts = vi.spyOn(DiskSegments.prototype, 'writeParts');

@@ -50,7 +50,7 @@ async function openExisting(
   const found = await listSegments(disk, folder);
   const mark = found.at(-1)?.mark ?? '';
   const device = new DiskSegments({ disk }, { folder, mark, spareBytes: SIZES.maxBytes, readOnly });
-  await device.spares.load();
+  if (!readOnly) await device.spares.load();
   const scan = new SegmentScan(Buffer.from(mark, 'hex'));
   const segments: { segment: number; bytes: number }[] = [];
   let scanned: ScannedSegments;

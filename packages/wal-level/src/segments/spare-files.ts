@@ -33,13 +33,14 @@ export class SpareFiles {
     this.#large = { bytes: LARGE_SEGMENT_FACTOR * usualBytes, paths: [], few: 0, most: 8 };
   }
 
-  /** Finds the files that were kept before the log was opened. */
+  /** Finds the files that were kept before the log was opened. It deletes the large ones, since a start may need space. */
   async load(): Promise<void> {
     for (const name of await this.disk.list(this.folder)) {
       if (!SPARE.test(name)) continue;
       const path = join(this.folder, name);
       this.#poolOf((await this.disk.sizeOf?.(path)) ?? 0).paths.push(path);
     }
+    await this.deleteLarge();
   }
 
   /** Renames a spare for a segment of `bytes` to `path`. False if there is none. */
@@ -52,6 +53,7 @@ export class SpareFiles {
 
   /** Keeps the file of a removed segment, or deletes it. A file that began empty may be shorter than its segment. */
   async offer(path: string, segment: number, fileBytes: number): Promise<void> {
+    if (this.#large.paths.length > 0 && !(await this.#hasAmpleSpace())) await this.deleteLarge();
     const pool = this.#poolOf(fileBytes);
     const fits = fileBytes > pool.bytes / 2 && fileBytes <= pool.bytes;
     if (!fits || !(await this.#wantsMore(pool))) return this.disk.remove(path);
@@ -69,8 +71,10 @@ export class SpareFiles {
   }
 
   async #wantsMore({ paths, few, most }: Pool): Promise<boolean> {
-    if (paths.length < few) return true;
-    if (paths.length >= most) return false;
+    return paths.length < few || (paths.length < most && (await this.#hasAmpleSpace()));
+  }
+
+  async #hasAmpleSpace(): Promise<boolean> {
     const freeBytes = await this.disk.freeBytes?.(this.folder).catch(() => 0);
     return (freeBytes ?? 0) >= AMPLE_BYTES;
   }
