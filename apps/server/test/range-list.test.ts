@@ -94,6 +94,14 @@ it('a short range is read at once', async () => {
   expect(mvcc.stats().readers).toBe(0);
 });
 
+it('a filter that leaves few of many keys gives a short range', async () => {
+  const opened = mvcc.openRange({ ...all, minModRevision: mvcc.revision - 39 });
+  if (!opened.ok) throw new Error(opened.reason);
+  expect(await runTask({}, readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor))).toHaveLength(
+    40,
+  );
+});
+
 it('a page of large values is encoded at once, and survives the reuse of the memory that it was read from', async () => {
   const page = { ...all, key: bytes('p'), rangeEnd: bytes('q') };
   const putPage = (fill: number): void => {

@@ -13,6 +13,8 @@ import { decodeKeys, EncodedKeys, PIECE_BYTES } from './encoded-keys.js';
 /** The longest list that is read before it is sent. A usual page of Kubernetes fits. */
 const SHORT_KEYS = 5000;
 const SHORT_BYTES = 2 * 1024 * 1024;
+/** How much of a longer list is read before its answer begins. */
+const FIRST_BYTES = 1024 * 1024;
 /** Keys read between two looks at the clock: a few, since one may take 10 ms if memory is collected meanwhile. */
 const KEYS_PER_STEP = 16;
 /** The same for a walk that reads no values. If it sorts, shorter parts would take longer to merge. */
@@ -46,7 +48,9 @@ export function* readRange(
   let list: RangeList | null = null;
   try {
     yield* prepare(member, cursor, held);
-    const { count, request } = cursor;
+    const { ordered, request } = cursor;
+    // The count includes the keys that a filter has dropped.
+    const count = ordered.keys > 0 ? ordered.keys : cursor.count;
     const wanted = request.limit > 0 ? Math.min(request.limit, count) : count;
     const kvs: KeyValue[] = [];
     // A list that seems to fit into one piece stays an array, which is sent without further steps.
@@ -61,7 +65,8 @@ export function* readRange(
     }
     const keys = new EncodedKeys();
     for (const kv of kvs) keys.add(kv);
-    while (keys.count < SHORT_KEYS && keys.bytes < SHORT_BYTES) {
+    const seemsShort = (): boolean => keys.bytes * wanted <= SHORT_BYTES * keys.count;
+    while (keys.count < SHORT_KEYS && (keys.bytes < FIRST_BYTES || seemsShort())) {
       const bytesBefore = keys.bytes;
       const read = keys.read(cursor, KEYS_PER_STEP);
       hold(member, held, 0, keys.bytes - bytesBefore);
