@@ -140,8 +140,8 @@ export class WsTransport implements Transport {
 
   /** The parts are not copied, and must never change. */
   sendParts(to: number, lane: Lane, parts: readonly Uint8Array[]): SendResult {
-    // A subclass that overrides `send` sees every frame.
-    if (this.send !== WsTransport.prototype.send) return this.send(to, lane, Buffer.concat(parts));
+    // Whoever has replaced `send`, such as a subclass, sees every frame.
+    if (this.send !== ownSend) return this.send(to, lane, Buffer.concat(parts));
     return this.#send(to, lane, { parts, length: parts.reduce((sum, part) => sum + part.length, 0) });
   }
 
@@ -331,3 +331,5 @@ export class WsTransport implements Transport {
     }
   }
 }
+
+const ownSend = WsTransport.prototype.send;
