@@ -37,8 +37,8 @@ function leaderOf(...protocols: Protocol[]) {
     },
   };
   const peers = protocols.map((_, at) => ({ id: at + 1, answeredMs: 0, state: 'replicate' }));
-  const propose = vi.fn(async (entry: Uint8Array) => {
-    if (entry[1] === commands.raiseVersion.kind) ladder.raiseVersion(commonVersion(members.list()));
+  const propose = vi.fn(async (_request: Uint8Array, { prefix }: { prefix: Uint8Array }) => {
+    if (prefix[1] === commands.raiseVersion.kind) ladder.raiseVersion(commonVersion(members.list()));
     return { ok: true };
   });
   const node = Object.assign(new EventEmitter(), { isLeader: true, term: 2, status: () => ({ peers }), propose });
