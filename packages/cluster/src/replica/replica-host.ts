@@ -21,7 +21,8 @@ import { type ReplicaDeps, ReplicaMember } from './replica-member.js';
 import { restoreMember } from './restore.js';
 import type { ReplicaEvents } from './subscriptions.js';
 
-const LOG_OPTIONS = { engine: 'segments' } as const;
+/** The tail stays in memory while the member is idle, so it is short. */
+const LOG_OPTIONS = { engine: 'segments', tailBytes: 2 * 1024 * 1024 } as const;
 const NOBODY: KnownMembers = { self: 0, members: [] };
 
 export function replicaHost<State extends ReplicaState>(
