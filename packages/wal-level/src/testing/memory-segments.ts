@@ -88,7 +88,7 @@ export class MemorySegments implements SegmentDevice {
 
   make(segment: number, bytes: number, done: Done): void {
     this.#dispatch(() => {
-      const reused = this.#spare?.length === bytes ? this.#spare : null;
+      const reused = bytes === 0 || this.#spare?.length === bytes ? this.#spare : null;
       if (reused !== null) this.#spare = null;
       this.#medium.segments.set(segment, reused ?? new Uint8Array(bytes));
       done(null);
