@@ -54,7 +54,9 @@ export class Workload {
     const { random, view } = this;
     const op = view.newOp();
     const lease = leased && this.leases.length > 0 ? random.pick(this.leases) : 0;
-    const padding = random.chance(0.05) ? '.'.repeat(random.below(600)) : '';
+    const drawn = random.chance(0.05) ? random.below(600) : 0;
+    // A few values are so long that the log and the frames to peers take them without a copy.
+    const padding = '.'.repeat(drawn % 10 === 0 ? drawn * 40 : drawn);
     return this.write({ kind: 'put', op, key, value: `${op}${padding}`, lease });
   }
 

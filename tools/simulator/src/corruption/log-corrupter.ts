@@ -58,6 +58,7 @@ function* framesOf(files: MemoryFiles): Generator<Frame> {
     const file = fileAt(files, `${SEGMENTS}/${name}`);
     const bytes = Buffer.from(file.content);
     for (let at = bytes.indexOf(mark, 0, 'hex'); at >= 0; at = bytes.indexOf(mark, at + 1, 'hex')) {
+      if (at + HEADER_BYTES > bytes.length) break;
       const items = bytes.subarray(at + HEADER_BYTES).subarray(0, bytes.readUInt32LE(at + 16) * ITEM_BYTES);
       if (crc32c(items, crc32c(bytes, 0, at, at + 28)) !== bytes.readUInt32LE(at + 28)) continue;
       yield {
