@@ -62,7 +62,7 @@ function neverConnected(error: unknown): boolean {
 }
 
 function namingEndpoints(error: unknown, endpoints: readonly string[]): CtlError {
-  const advice = `check that a server runs, and --endpoints (now ${endpoints.join()})`;
+  const advice = `check that the servers are running, and check --endpoints (now ${endpoints.join()})`;
   return new CtlError(exitCodeOf(error), `${describeError(error)}; ${advice}`, { cause: error });
 }
 

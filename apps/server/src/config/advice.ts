@@ -23,7 +23,7 @@ export const ADVICE: Advice = {
   noLeader: (hasDynamicAddresses) =>
     hasDynamicAddresses
       ? 'More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "ctl recover --bump-revision 1000000000" on a member that has its own'
-      : 'If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "ctl status" says how to recover',
+      : 'Start the other voters. If they were replaced while this member was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "ctl status" says how to recover',
   recovery: '"ctl recover DATA-DIR --dry-run --bump-revision 1000000000"',
   secret: '--cluster-secret-file',
   list: '--join and --bootstrap-expect',

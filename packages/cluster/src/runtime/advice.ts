@@ -22,7 +22,7 @@ export const DEFAULT_ADVICE = {
   notAdmitted:
     'it connects only to the machines in peers, and has no leader. If the member has moved, list the present addresses of the others. For an independent copy, call recoverReplica() on the directory',
   noLeader: (_hasDynamicAddresses: boolean): string =>
-    'If they were replaced while it was away, add a present member to peers. If most voters have lost their data, see recoverReplica()',
+    'Start the other voters. If they were replaced while this member was away, add a present member to peers. If most voters have lost their data, see recoverReplica()',
   /** Where to look if the voters are lost. */
   recovery: 'recoverReplica()',
   /** The name of the setting that has the secret. */

@@ -102,6 +102,7 @@ export class ConflictReports {
   #logOnce(level: 'warn' | 'error', code: string, text: string, other?: Finding): void {
     if (this.#logged.has(text)) return;
     this.#logged.add(text);
-    this.#deps.logger[level]({ code, cluster: other?.report.clusterId, peerUrl: other?.machine?.peerUrl }, text);
+    const details = other && { cluster: other.report.clusterId, peerUrl: other.machine?.peerUrl };
+    this.#deps.logger[level]({ code, ...details }, text);
   }
 }
