@@ -54,6 +54,17 @@ describeWays('a cluster', (way) => {
     await expect(client.put('huge', large.repeat(3))).rejects.toMatchObject({ outcome: 'not-applied' });
   });
 
+  it('a scan reads smaller pages if a page exceeds the largest answer', async () => {
+    const keys = Array.from({ length: 7 }, (_, n) => `large/${n}`);
+    for (const key of keys) await client.put(key, key.padEnd(key < 'large/3' ? 10 : 900_000));
+    await using narrow = way.connect({ endpoints: cluster.endpoints }, { maxFrameBytes: 2 * 1024 * 1024 });
+    for (const pageKeys of [undefined, 3]) {
+      const values: string[] = [];
+      for await (const kv of narrow.scan({ prefix: 'large/' }, { pageKeys })) values.push(kv.text().trim());
+      expect(values).toEqual(keys);
+    }
+  });
+
   it('writes follow a transfer of leadership, and the learner gets no reads', async () => {
     const leader = await cluster.leader();
     const { members } = await client.cluster.memberList();
