@@ -217,8 +217,8 @@ class RangeList extends StreamedList<KeyValue> {
   }
 
   /**
-   * Reads for one slice of time at most; false at the end. A corrupt record gets time to be repaired: gRPC clients take an error in the middle of a
-   * message for a broken stream, and do not retry.
+   * Reads for one slice of time at most; false at the end. A corrupt record gets time to be repaired: gRPC clients take
+   * an error in the middle of a message for a broken stream, and do not retry.
    */
   #readOn(cursor: RangeCursor): boolean {
     const keys = this.#keys;
