@@ -7,10 +7,12 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { ImageDisk, whyNoImages } from './image-disk.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
-const IMAGE_MIB = 192;
 const IN_FLIGHT = 8;
-const WRITES_BETWEEN_CUTS = 40;
 const READY_MS = 60_000;
+
+const SMALL_VALUES = { valueBytes: 300, writesBetweenCuts: 40, imageMiB: 192 };
+/** They go to segments that began empty. From the third cut on, the log is long enough for the largest segments. */
+const LARGE_VALUES = { valueBytes: 300_000, writesBetweenCuts: 100, imageMiB: 2048 };
 
 const obstacle = await whyNoImages(tmpdir());
 if (obstacle !== null) reportLack(`power cuts, which need to mount an image: ${obstacle}`);
@@ -40,25 +42,26 @@ async function cutPower(): Promise<void> {
 
 describe.skipIf(obstacle !== null)('power cuts', () => {
   it.each([
-    [1, sized({ smallest: 20, full: 60 })],
-    [3, sized({ smallest: 14, full: 40 })],
+    { voters: 1, cuts: sized({ smallest: 20, full: 60 }), ...SMALL_VALUES },
+    { voters: 3, cuts: sized({ smallest: 14, full: 40 }), ...SMALL_VALUES },
+    { voters: 1, cuts: sized({ smallest: 4, full: 10 }), ...LARGE_VALUES },
   ])(
-    'of %i members at once, %i times: no acknowledged write is lost, and nothing is taken for damage',
-    async (voters, cuts) => {
+    'of $voters members at once, $cuts times, with values of $valueBytes bytes: no acknowledged write is lost, and nothing is taken for damage',
+    async ({ voters, cuts, valueBytes, writesBetweenCuts, imageMiB }) => {
       cluster = await TestCluster.prepare({
         voters,
         flags: ['--snapshot-count=500', '--snapshot-catchup-entries=100'],
       });
-      disk = await ImageDisk.make(`${cluster.directory}.image`, cluster.directory, IMAGE_MIB);
+      disk = await ImageDisk.make(`${cluster.directory}.image`, cluster.directory, imageMiB);
       for (const { process } of cluster.members) process.start();
       await ready();
       const acknowledged: WriteLoad['acknowledged'] = new Map();
       let firstKey = 0;
       let lastCut = 0;
       for (let cut = 1; cut <= cuts; cut += 1) {
-        const client = new Client({ endpoints: cluster.endpoints });
-        const load = new WriteLoad(client, IN_FLIGHT, 300, firstKey);
-        await load.more(WRITES_BETWEEN_CUTS);
+        const client = new Client({ endpoints: cluster.endpoints }, { maxFrameBytes: 2 ** 30 });
+        const load = new WriteLoad(client, IN_FLIGHT, valueBytes, firstKey);
+        await load.more(writesBetweenCuts);
         await cutPower();
         await load.stop();
         firstKey = load.nextKey;
@@ -71,7 +74,7 @@ describe.skipIf(obstacle !== null)('power cuts', () => {
       }
       for (const { process } of cluster.members) expect(process.output).not.toMatch(/damaged|recovers|refetch/);
       expect(lastCut).toBe(cuts);
-      expect(acknowledged.size).toBeGreaterThanOrEqual(cuts * WRITES_BETWEEN_CUTS);
+      expect(acknowledged.size).toBeGreaterThanOrEqual(cuts * writesBetweenCuts);
       console.log(`${cuts} power cuts of ${voters} member(s): ${acknowledged.size} acknowledged writes, none lost`);
     },
     900_000,
