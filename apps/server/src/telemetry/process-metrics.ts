@@ -1,7 +1,7 @@
 /** Figures of the process itself: those that Node programs usually have, how late its event loop is, its open files. */
-import { readdir, readFile } from 'node:fs/promises';
+import { readdirSync, readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
-import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
+import { collectDefaultMetrics, type Registry } from 'prom-client';
 import type { EventLoopLag } from './event-loop-lag.js';
 import { droppedLogLines } from './log-output.js';
 import { Scraped } from './scraped.js';
@@ -11,7 +11,6 @@ const NEVER_MS = 2 ** 31 - 1;
 
 export function processRegistry(lag: EventLoopLag): Registry {
   const scraped = usualFigures(lag);
-  const { registry } = scraped;
   scraped.quantiles(
     'understudy_event_loop_lag_seconds',
     'Event loop lag since the last scrape, at the quantiles 0.5, 0.99 and 1.',
@@ -24,26 +23,21 @@ export function processRegistry(lag: EventLoopLag): Registry {
       ];
     },
   );
-  // Only if the system has /proc.
-  const files = (name: string, help: string, read: () => Promise<number>): void => {
-    new Gauge({
-      name,
-      help,
-      labelNames: [],
-      registers: [registry],
-      async collect() {
-        const value = await read().catch(() => null);
-        if (value === null) this.remove();
-        else this.set(value);
-      },
+  // The reads are synchronous, because a hung disk can block all of Node's threads for file operations.
+  const files = (name: string, help: string, read: () => number): void =>
+    scraped.gauges(name, help, [], () => {
+      try {
+        return [[{}, read()]];
+      } catch {
+        // The system has no /proc, or no descriptor is free.
+        return [];
+      }
     });
-  };
-  files('os_fd_used', 'Open files of the process.', async () => (await readdir('/proc/self/fd')).length);
-  files('os_fd_limit', 'Files that the process may have open.', async () => {
-    const limits = await readFile('/proc/self/limits', 'utf8');
-    return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1]);
-  });
-  return registry;
+  files('os_fd_used', 'Open files of the process.', () => readdirSync('/proc/self/fd').length);
+  files('os_fd_limit', 'Files that the process may have open.', () =>
+    Number(/^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]),
+  );
+  return scraped.registry;
 }
 
 /**

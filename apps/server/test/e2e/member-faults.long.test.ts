@@ -29,9 +29,9 @@ afterAll(() => rm(scratch, { recursive: true, force: true }));
 
 const FLAGS = ['--policy=failoverAfter=10m stabilizationTime=500ms standbySyncInterval=500ms'];
 
-async function startOnDisksThatHang(voters: number): Promise<void> {
+async function startOnDisksThatHang(voters: number, env: Record<string, string> = {}): Promise<void> {
   cluster = await TestCluster.prepare({ voters, flags: FLAGS });
-  for (const { process } of cluster.members) process.start([], { LD_PRELOAD: shim, SYNC_HANG: hang });
+  for (const { process } of cluster.members) process.start([], { LD_PRELOAD: shim, SYNC_HANG: hang, ...env });
   for (const { process, clientUrl } of cluster.members) await process.answers(`${clientUrl}/health`, 60_000);
   client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
 }
@@ -57,7 +57,10 @@ it.skipIf(!canHang)('disks that are all slow show in the status and in a forecas
     const written = client.put('key', 'value');
     // If the leader was in an earlier sync, the write may reach no other member, and the attempt is repeated.
     const late = cluster.members.map((member) => waitUntil('its sync is late', () => hasWaited(member), 5000));
-    await Promise.all([written, Promise.all(late).finally(() => rm(hang))]);
+    const attempt = [written, Promise.all(late).finally(() => rm(hang))];
+    // A write that is still pending would spoil the next attempt too.
+    await Promise.allSettled(attempt);
+    await Promise.all(attempt);
     const { steps } = await client.ladder.whatIf({ fail: [(await cluster.leader()).name] });
     const { problems } = (await client.ladder.picture()).state;
     const slow = problems?.items.filter(({ code }) => code === 'disk-slow');
@@ -79,6 +82,17 @@ describe.skipIf(!canHang)('a hung disk', { timeout: 240_000 }, () => {
     await rm(hang);
     await member.process.answers(`${member.clientUrl}/readyz`, 60_000);
     await seen('it says that it is over', async () => member.process.output.includes('works again'));
+  });
+
+  it('shows in the metrics while it blocks every thread for file operations', async () => {
+    await startOnDisksThatHang(1, { UV_THREADPOOL_SIZE: '1' });
+    const member = cluster.member('n1');
+    await hangDisk(member, 'wal');
+    await seen('it is not ready', async () => (await text(member, '/readyz?verbose')).includes('[-]disk_writable'));
+    const answer = await fetch(`${member.clientUrl}/metrics`, { signal: AbortSignal.timeout(20_000) });
+    const metrics = await answer.text();
+    expect(metrics).toMatch(/^understudy_disk_writable 0$/m);
+    expect(metrics).toMatch(/^os_fd_used [1-9]/m);
   });
 
   it('makes a leader hand over and lowers the tolerance, until a standby has taken its place', async () => {
