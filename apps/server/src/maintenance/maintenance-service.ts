@@ -27,7 +27,7 @@ import { inOurWords } from '../ladder/api/ladder-service.js';
 import { asSeenAtStandby } from '../ladder/api/standbys.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
-import { stateSizes } from '../member/state-sizes.js';
+import { refreshStateSizes, stateSizes } from '../member/state-sizes.js';
 import { timed } from '../telemetry/member-metrics.js';
 import { ETCD_API_VERSION, STORAGE_VERSION } from '../version.js';
 import { textOfAlarm } from './alarm-text.js';
@@ -79,8 +79,8 @@ const ANY_USER = { permission: 'user' } as const;
 const LEAST_BYTES = 1;
 
 async function status(member: Member): Promise<StatusResponse> {
+  await refreshStateSizes(member);
   const fault = ownFault(member.node);
-  if (fault !== 'disk-stalled') await member.state.diskUsage.look();
   const sizes = stateSizes(member.state);
   const raft = member.node.status();
   const shortage = member.memory.shortage();

@@ -1,5 +1,11 @@
 /** The sizes of the state, as status and metrics report them. */
+import { ownFault } from '@understudy/cluster/internal/machine';
 import type { ReplicatedState } from '@understudy/state-machine';
+import { atMost } from '@understudy/waiting';
+import type { Member } from './member.js';
+
+/** A disk hangs for some seconds before it counts as stalled. */
+const MEASURE_TIMEOUT_MS = 2000;
 
 export interface StateSizes {
   /** The size of the state's files, when they were last measured. */
@@ -17,4 +23,9 @@ export function stateSizes({ diskUsage, mvcc }: ReplicatedState): StateSizes {
   const onDisk = diskUsage.bytes;
   const inUse = mvcc.stats().bytes;
   return { onDisk, inUse, total: Math.max(onDisk, inUse) };
+}
+
+/** Measures the state's files again. If the disk hangs, the last measurement stays. */
+export async function refreshStateSizes({ node, state }: Member): Promise<void> {
+  if (ownFault(node) !== 'disk-stalled') await atMost(MEASURE_TIMEOUT_MS, state.diskUsage.look());
 }

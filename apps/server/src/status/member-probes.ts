@@ -1,10 +1,10 @@
 /** What /livez, /readyz, /health, gRPC health, /version and /metrics say of a member. */
 
-import { ownFault } from '@understudy/cluster/internal/machine';
 import { type ProbeSource, toRpcError } from '@understudy/rpc-server';
 import { clusterVersion } from '../member/cluster-version.js';
 import { DETECTORS } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
+import { refreshStateSizes } from '../member/state-sizes.js';
 import { versionReport } from '../version.js';
 import type { HealthSource } from './health-service.js';
 import { quorumTimeoutMs } from './quorum-timeout.js';
@@ -29,7 +29,7 @@ export function openProbes(
   ofProcess: ProcessDetectors,
   isServedByVoter?: () => Promise<boolean>,
 ): MemberProbes & HealthSource {
-  const { node, state, metrics } = member;
+  const { state, metrics } = member;
   let stopping = false;
   let live = true;
   const readiness = new Readiness(
@@ -56,7 +56,7 @@ export function openProbes(
     },
     checked: (probe, name, good) => metrics.probes.checked(probe, name, good),
     metrics: async () => {
-      if (ownFault(node) !== 'disk-stalled') await state.diskUsage.look();
+      await refreshStateSizes(member);
       return { contentType: metrics.contentType, text: await metrics.text() };
     },
   };

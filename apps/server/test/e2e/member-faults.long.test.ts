@@ -88,11 +88,15 @@ describe.skipIf(!canHang)('a hung disk', { timeout: 240_000 }, () => {
     await startOnDisksThatHang(1, { UV_THREADPOOL_SIZE: '1' });
     const member = cluster.member('n1');
     await hangDisk(member, 'wal');
-    await seen('it is not ready', async () => (await text(member, '/readyz?verbose')).includes('[-]disk_writable'));
-    const answer = await fetch(`${member.clientUrl}/metrics`, { signal: AbortSignal.timeout(20_000) });
-    const metrics = await answer.text();
-    expect(metrics).toMatch(/^understudy_disk_writable 0$/m);
-    expect(metrics).toMatch(/^os_fd_used [1-9]/m);
+    // Every call must be answered, also before the member has noticed the fault.
+    for (let metrics = ''; !/^understudy_disk_writable 0$/m.test(metrics); ) {
+      const [answer] = await Promise.all([
+        fetch(`${member.clientUrl}/metrics`, { signal: AbortSignal.timeout(20_000) }),
+        client.maintenance.status(member.clientUrl),
+      ]);
+      metrics = await answer.text();
+      expect(metrics).toMatch(/^os_fd_used [1-9]/m);
+    }
   });
 
   it('makes a leader hand over and lowers the tolerance, until a standby has taken its place', async () => {
