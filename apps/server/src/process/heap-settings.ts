@@ -22,9 +22,7 @@ export function heapFlags({ heapBytes }: Memory, nodeOptions: string, v8 = proce
     ...(heapBytes < SMALL_HEAP_BYTES ? ['--semi-space-growth-factor=1'] : []),
     // Node 20 has no compiler between the simple one and the best. Code that runs once a commit stays at a third of its
     // speed for many thousands of commits, unless it counts as hot sooner.
-    // That compiler then takes a quarter of the processor in the first minute of a load. With less inlining it is done
-    // sooner, and the warm code is about 3 % slower.
-    ...(v8.startsWith('11.') ? ['--interrupt-budget=20000', '--max-inlined-bytecode-size-cumulative=250'] : []),
+    ...(v8.startsWith('11.') ? ['--interrupt-budget=20000'] : []),
   ];
   const given = nodeOptions.replaceAll('_', '-');
   return flags.filter((flag) => !given.includes(flag.replace(/^--(no-)?|=.*/g, '')));
