@@ -24,7 +24,7 @@ export function processRegistry(lag: EventLoopLag): Registry {
     },
   );
   // The reads are synchronous, because a hung disk can block all of Node's threads for file operations.
-  const files = (name: string, help: string, read: () => number): void =>
+  const files = (name: string, help: string, read: () => number): void => {
     scraped.gauges(name, help, [], () => {
       try {
         return [[{}, read()]];
@@ -33,6 +33,7 @@ export function processRegistry(lag: EventLoopLag): Registry {
         return [];
       }
     });
+  };
   files('os_fd_used', 'Open files of the process.', () => readdirSync('/proc/self/fd').length);
   files('os_fd_limit', 'Files that the process may have open.', () =>
     Number(/^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]),
