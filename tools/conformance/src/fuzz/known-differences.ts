@@ -59,6 +59,10 @@ const IN_ANSWERS: readonly (Known & { readonly without: (exchange: Exchange) => 
     },
   },
   {
+    reason: 'an alarm for a member id of 2^53 or more is kept under the id 2^53 - 1; no member has such an id',
+    without: (exchange) => ({ ...exchange, theirs: withCappedAlarmIds(exchange.theirs) }),
+  },
+  {
     before: 5,
     reason: 'a transaction with several faults is refused for the first; etcd 3.4 looks for those of puts first',
     without: (exchange) => {
@@ -119,6 +123,15 @@ const FAULTS = ['lease not found', 'key not found', 'has been compacted', 'is a 
 
 function isFault(text: string): boolean {
   return FAULTS.some((fault) => text.includes(fault));
+}
+
+function withCappedAlarmIds(answer: Answer): Answer {
+  if (!answer.ok || answer.response['alarms'] === undefined) return answer;
+  const maxId = Number.MAX_SAFE_INTEGER;
+  const alarms = (answer.response['alarms'] as JsonObject[]).map((alarm) =>
+    Number(alarm['memberID']) > maxId ? { ...alarm, memberID: String(maxId) } : alarm,
+  );
+  return { ok: true, response: { ...answer.response, alarms } };
 }
 
 function withoutLeases(request: Json, answer: Answer): Answer {
