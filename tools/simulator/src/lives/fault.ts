@@ -51,8 +51,8 @@ export type Mishap =
   /** Its connections break. */
   | (Aimed & { readonly kind: 'reset' })
   | (Aimed & { readonly kind: 'stall' | 'slow-disk'; readonly ms: number })
-  /** Other files take all the room of its disk. */
-  | (Aimed & { readonly kind: 'full-disk'; readonly ms: number })
+  /** Other files take all the space of its disk, except `freeBytes`. */
+  | (Aimed & { readonly kind: 'full-disk'; readonly ms: number; readonly freeBytes?: number })
   | (Aimed & WriteError & { readonly kind: 'write-error' })
   /** It has no file descriptor for a new connection. */
   | (Aimed & { readonly kind: 'exhaust'; readonly ms: number });

@@ -70,7 +70,7 @@ export class Mishaps<Fleet extends AnyFleet = AnyFleet> {
         break;
       case 'full-disk':
         this.promises.disturbed(mishap.ms);
-        fill(machine, clock.now);
+        fill(machine, clock.now, mishap.freeBytes);
         this.after(mishap.ms, () => makeRoom(machine));
         break;
       case 'write-error':
@@ -113,8 +113,8 @@ export class Mishaps<Fleet extends AnyFleet = AnyFleet> {
   }
 }
 
-function fill({ drive, files }: BaseMachine, nowMs: number): void {
-  files.capacityBytes = files.usedBytes;
+function fill({ drive, files }: BaseMachine, nowMs: number, freeBytes = 0): void {
+  files.capacityBytes = files.usedBytes + freeBytes;
   drive.wasFull = true;
   drive.fullSinceMs ??= nowMs;
 }

@@ -9,6 +9,8 @@ import type { LifeSetup } from './setup.js';
 type Episode = (random: Random, setup: LifeSetup) => LifeFault[];
 
 const VOTERS: readonly Target[] = ['leader', 'follower', 'follower'];
+/** With this much space, a member reports a full disk but keeps running, since its writes still fit. */
+const LAST_FREE_BYTES = 256 * 1024;
 
 /** A machine comes back empty: to its cluster, to silence, or before all others. */
 const lostDisk: Episode = (random, { spares, voters }) => {
@@ -30,15 +32,25 @@ const hungDisk: Episode = (random) => [
 /** Half of the time, the state must be written at once. */
 const fullDisk: Episode = (random, { voters }) => {
   const target = random.below(voters);
-  const full: LifeFault = { at: 0, kind: 'full-disk', target, ms: random.pick([3_000, 16_000]) };
+  const [ms, freeBytes] = random.pick([
+    [3_000, 0],
+    [16_000, 0],
+    [16_000, LAST_FREE_BYTES],
+  ] as const);
+  const full: LifeFault = { at: 0, kind: 'full-disk', target, ms, freeBytes };
   return random.chance(0.5) ? [full] : [full, { at: 500, kind: 'compact-log', target }];
 };
 
-/** A leader wakes up after the next one was elected, and finds the renewal of a lease that has time left at both. */
+/**
+ * A leader wakes up after the next one was elected, and finds the renewal of a lease that has time left at both. Half of
+ * the time, it hears of its successor only after it has handled the renewal.
+ */
 const sleepingLeader: Episode = (random) => {
   const ms = random.integer(4_000, 7_000);
+  const cutOff: LifeFault = { at: 200, kind: 'isolate', target: 'leader', ways: 'both', ms: ms + 500 };
   return [
     { at: 0, kind: 'lease', ttl: 8, renewsAfterMs: ms },
+    ...(random.chance(0.5) ? [cutOff] : []),
     { at: 200, kind: 'pause', target: 'leader', ms },
   ];
 };

@@ -63,6 +63,8 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
         find: "reader && found === 'vote-lost' ? null : found",
         replace: "found === 'disk-stalled' || found === 'not-acknowledging' ? null : found",
       },
+      // The voter also lags, which alone keeps it from counting.
+      { file: 'packages/membership/src/rules/quorum.ts', find: ' && !member.slowByMs', replace: '' },
     ],
   },
   {
@@ -74,6 +76,8 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
         find: "reader && found === 'vote-lost' ? null : found",
         replace: "found === 'disk-full' ? null : found",
       },
+      // The leader would otherwise replace the voter within seconds, because its disk is smaller than the others.
+      { file: `${SERVER}/ladder/inspection/answers.ts`, find: 'free + state.mvcc.stats().bytes', replace: 'undefined' },
     ],
   },
   {
