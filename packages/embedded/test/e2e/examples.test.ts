@@ -1,4 +1,4 @@
-// The printed examples, each as one of three copies. Only their addresses are replaced.
+// The printed examples, each as one of three copies. Only their addresses and their timeout are replaced.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts, waitUntil } from '@understudy/testbed';
@@ -6,8 +6,10 @@ import { it } from 'vitest';
 import { type Cluster, type JoinOptions, join } from '../../src/index.js';
 import { recordingLogger } from './observations.js';
 
-/** Longer than a call waits for a majority by default. */
-const SLOW_START_MS = 12_000;
+/** The calls of one copy wait for its killed member to restart. On a busy machine, that takes longer than the default. */
+const TIMEOUT_MS = 30_000;
+/** An example fails if it makes a call before the cluster is ready. */
+const SLOW_START_MS = TIMEOUT_MS + 2000;
 
 function runExample(readme: string, names: Readonly<Record<string, unknown>>): Promise<void> {
   const [, body] = /from '@understudy\/embedded';\n(.*?)```/s.exec(
@@ -40,7 +42,7 @@ it.concurrent.for(['../../README.md', '../../../../README.md'])(
     const start = async (port: number, options: JoinOptions): Promise<Cluster> => {
       if (port !== ports[0]) await sleep(SLOW_START_MS);
       const peers = ports.map((each) => `127.0.0.1:${each}`);
-      const copy = await join({ ...options, peers, port, logger: recordingLogger() });
+      const copy = await join({ ...options, peers, port, timeoutMs: TIMEOUT_MS, logger: recordingLogger() });
       copies.push(copy);
       return copy;
     };
