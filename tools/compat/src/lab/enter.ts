@@ -24,8 +24,9 @@ export interface LabOrder extends LabParts {
   readonly shell?: boolean;
 }
 
-/** A scenario for each core: one that waits for the CPU would count as a pause of its cluster. */
-export const AT_ONCE = Math.min(4, availableParallelism());
+/** A wait for the CPU would count as a pause of the cluster, and a pod that starts keeps one core busy. */
+const CORES_PER_SCENARIO = 2;
+export const AT_ONCE = Math.max(1, Math.min(4, Math.floor(availableParallelism() / CORES_PER_SCENARIO)));
 
 export function lacksLab(): boolean {
   const kubernetes = ['kube-apiserver', 'kube-controller-manager', 'kube-proxy', 'kubectl', 'helm', 'coredns'] as const;
