@@ -1,14 +1,13 @@
-// The printed examples, each as one of three copies. Only their addresses and their timeout are replaced.
+// The printed examples, each as one of three copies. Only their addresses are replaced.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts, waitUntil } from '@understudy/testbed';
 import { it } from 'vitest';
-import { type Cluster, type JoinOptions, join } from '../../src/index.js';
+import { type Cluster, type ClusterError, type JoinOptions, join } from '../../src/index.js';
 import { recordingLogger } from './observations.js';
 
-/** The calls of one copy wait for its killed member to restart. On a busy machine, that takes longer than the default. */
-const TIMEOUT_MS = 30_000;
-/** An example fails if it makes a call before the cluster is ready. */
+/** How long a call waits for a majority by default. */
+const TIMEOUT_MS = 10_000;
 const SLOW_START_MS = TIMEOUT_MS + 2000;
 
 function runExample(readme: string, names: Readonly<Record<string, unknown>>): Promise<void> {
@@ -28,6 +27,18 @@ async function killLeader(copies: readonly Cluster[]): Promise<void> {
   throw new Error('no copy leads');
 }
 
+/** `unavailable` means a timeout or a refusal. The test runner may retry only a timeout, which it recognises by name. */
+function reportLockTimeouts(copy: Cluster): void {
+  const lock = copy.lock.bind(copy);
+  copy.lock = (name, work, options) => {
+    const deadlineMs = performance.now() + TIMEOUT_MS;
+    return lock(name, work, options).catch((cause: ClusterError) => {
+      if (cause.code !== 'unavailable' || performance.now() < deadlineMs) throw cause;
+      throw Object.assign(new Error('the lock has timed out', { cause }), { name: 'TimeoutError' });
+    });
+  };
+}
+
 it.concurrent.for(['../../README.md', '../../../../README.md'])(
   'the example of %s survives a slow first start and a failover',
   { tags: ['slow'], timeout: 180_000 },
@@ -42,7 +53,8 @@ it.concurrent.for(['../../README.md', '../../../../README.md'])(
     const start = async (port: number, options: JoinOptions): Promise<Cluster> => {
       if (port !== ports[0]) await sleep(SLOW_START_MS);
       const peers = ports.map((each) => `127.0.0.1:${each}`);
-      const copy = await join({ ...options, peers, port, timeoutMs: TIMEOUT_MS, logger: recordingLogger() });
+      const copy = await join({ ...options, peers, port, logger: recordingLogger() });
+      reportLockTimeouts(copy);
       copies.push(copy);
       return copy;
     };
