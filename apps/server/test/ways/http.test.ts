@@ -185,6 +185,20 @@ describeWays(['--cors=https://app.example', '--metrics=extensive'], (way) => {
       await closed;
       expect(received()).toMatch(/^HTTP\/1.1 400 /);
     });
+
+    it.each([
+      ['/v3/kv/put', 'keep-alive', /^HTTP\/1.1 400 .*request is too large/s],
+      ['/v3/watch', 'close', /^HTTP\/1.1 400 .*request is too large/s],
+      ['/v3/nothing', 'close', /^HTTP\/1.1 404 /],
+    ])('a client that reads only after a long upload gets the refusal: %s, %s', async (path, connection, refusal) => {
+      // The body is longer than the buffers of the sockets.
+      const body = `{"key":"${'x'.repeat(32 * 1024 * 1024)}"}`;
+      const headers = `Host: localhost\r\nConnection: ${connection}\r\nContent-Length: ${body.length}`;
+      const socket = way.socket().pause();
+      socket.write(`POST ${path} HTTP/1.1\r\n${headers}\r\n\r\n${body}`);
+      await once(socket, 'drain');
+      expect(await readText(socket)).toMatch(refusal);
+    });
   });
 
   describe('a JSON stream over WebSocket', () => {

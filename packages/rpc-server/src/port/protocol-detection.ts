@@ -7,6 +7,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer as createTlsServer, TLSSocket } from 'node:tls';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
+import { withLingeringClose } from '../http/lingering-close.js';
 import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
 import { onWebSocket, type UpgradeListener } from '../http/websocket-upgrades.js';
 import type { TlsCertificates } from '../tls/tls-certificates.js';
@@ -45,7 +46,7 @@ export function createHttp1(handlers: ConnectionHandlers, timeouts: ClientPortTi
     keepAliveTimeout: KEEP_ALIVE_MS,
   });
   server.on('connection', (socket) => socket instanceof TLSSocket && parseFromStream(socket));
-  server.on('request', handlers.onRequest);
+  server.on('request', withLingeringClose(handlers.onRequest));
   onWebSocket(server, handlers.onUpgrade);
   server.on('clientError', refuseUnreadable);
   // Node checks the timeouts of connections only after 'listening'; this server gets its connections by events.
