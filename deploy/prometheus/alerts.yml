@@ -328,7 +328,7 @@ groups:
           description: A certificate has less than 14 days left.
           action: >-
             Replace the files; the server reads them without a restart. If you have, its log says why it cannot use them.
-            A certificate of --auto-tls is renewed at the first start after its end.
+            A certificate of --auto-tls is replaced in its last hour.
 
       - alert: UnderstudyCertificateExpires
         expr: understudy_certificate_expiry_timestamp_seconds{job=~"understudy.*"} - time() < 86400

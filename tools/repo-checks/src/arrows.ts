@@ -143,7 +143,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/rpc-server': {
     imports: ['protocol', 'text-files'],
     testImports: ['testbed'],
-    folders: ['calls', 'node', 'tls', 'http', 'http2', 'grpc', 'proxy', 'port'],
+    folders: ['calls', 'node', 'tls', 'http', 'http2', 'grpc', 'proxy', 'port', 'internal'],
     cyclesIn: ['http2', 'grpc'],
   },
   'packages/client': {
@@ -221,6 +221,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'bootstrap',
       'member',
       'auth',
+      'security',
       'migration',
       'dispatch',
       'standby',

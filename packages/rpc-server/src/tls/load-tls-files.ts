@@ -2,11 +2,13 @@
  * Reads and checks the files of the TLS flags. An error names the flag, the file and the cause. A certificate that has
  * expired or is not valid yet is only a warning, since clocks may be wrong.
  */
-import type { X509Certificate } from 'node:crypto';
+
+import { X509Certificate } from 'node:crypto';
 import type { SecureVersion } from 'node:tls';
-import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
+import { type KeyPair, readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
+import { type Expiry, endOf, expiryOf, issuersOf, lastToExpire } from './expiry.js';
 import { flagError } from './port-error.js';
-import type { SelfSigned } from './self-signed.js';
+import { RENEW_BEFORE_MS, type SelfSigned } from './self-signed.js';
 
 export interface TlsFiles {
   readonly certFile: string;
@@ -45,6 +47,8 @@ export interface Identity {
 }
 
 export interface LoadedTls extends Identity {
+  /** The first certificate of `cert`. */
+  readonly certificate: X509Certificate;
   /** The certificate that this process presents when it dials. */
   readonly dialling: Identity;
   /** In PEM. */
@@ -55,6 +59,8 @@ export interface LoadedTls extends Identity {
   readonly trusted: readonly X509Certificate[];
   /** By flag, without its dashes. */
   readonly expiresAtMs: ReadonlyMap<string, number>;
+  /** This process's certificates, their CAs, and the last of the trusted CAs. */
+  readonly expiries: readonly Expiry[];
   readonly warnings: readonly string[];
 }
 
@@ -74,6 +80,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     if (authorities.length > 0) expiresAtMs.set(`${prefix}trusted-ca-file`, Math.max(...authorities.map(endOf)));
     const ca = trustedCaFile === '' ? null : authorities.map(String).join('');
     return {
+      certificate,
       cert,
       key,
       dialling: { cert: dialling.cert, key: dialling.key },
@@ -81,6 +88,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
       dialCa: ca ?? ownAuthorities(files),
       trusted: authorities,
       expiresAtMs,
+      expiries: [...expiriesOf(files, prefix, { own, dialling, authorities })],
       warnings: [
         ...(trustedCaFile === '' || authorities.some(canSign) ? [] : [`${noAuthority}; only its own are accepted`]),
         ...outOfDate(certificate, `${flag('cert-file')}: ${certFile}`),
@@ -108,8 +116,26 @@ function ownAuthorities({ certFile, dialCaFile = '' }: TlsFiles): string | null 
   return isOwn ? authorities.map(String).join('') : null;
 }
 
-function endOf({ validTo }: X509Certificate): number {
-  return Date.parse(validTo);
+function* expiriesOf(
+  { selfSigned }: TlsFiles,
+  prefix: string,
+  { own, dialling, authorities }: { own: KeyPair; dialling: KeyPair; authorities: readonly X509Certificate[] },
+): Generator<Expiry> {
+  const caFlag = `${prefix}trusted-ca-file`;
+  for (const pair of new Set([own, dialling])) {
+    const flag = `${prefix}${pair === own ? '' : 'client-'}cert-file`;
+    const expiry = expiryOf(pair.certificate, flag, false);
+    // A certificate that this process renews is due only if the renewal fails.
+    yield pair === own && selfSigned
+      ? { ...expiry, flag: `${prefix}auto-tls`, dueAtMs: expiry.expiresAtMs - RENEW_BEFORE_MS / 2 }
+      : expiry;
+    const sent = pair.cert.split(/(?=-----BEGIN)/).map((pem) => new X509Certificate(pem));
+    for (const issuer of issuersOf(pair.certificate, [...authorities, ...sent])) {
+      yield expiryOf(issuer, authorities.includes(issuer) ? caFlag : flag, true);
+    }
+  }
+  const last = lastToExpire(authorities);
+  if (last !== undefined) yield expiryOf(last, caFlag, true);
 }
 
 /** An old root may not say that it is an authority. */

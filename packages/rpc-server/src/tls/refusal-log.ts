@@ -1,4 +1,4 @@
-/** Logs why handshakes fail. Clients reconnect at once, so one that fails again and again must not hide the others. */
+/** Logs why clients are refused. They try again at once, so one that fails again and again must not hide the others. */
 import type { Logger } from '../calls/logger.js';
 
 const WINDOW_MS = 10_000;
@@ -8,6 +8,7 @@ export interface Refusal {
   /** The address, without its port, which changes with each attempt. */
   readonly client: string;
   readonly subject?: string;
+  readonly user?: string;
   readonly reason: string;
 }
 

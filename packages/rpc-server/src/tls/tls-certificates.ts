@@ -3,6 +3,7 @@
  * are read at the start, and again when they change, so that certificates are renewed without a restart. If the new
  * files cannot be used, the old ones stay in use.
  */
+
 import { constants } from 'node:crypto';
 import {
   checkServerIdentity,
@@ -18,16 +19,19 @@ import { allowPartialTrustChain } from '../node/private-fields.js';
 import { type CertificateRules, certificateFault } from './certificate-fault.js';
 import { commonNameOf, isForHost } from './certificate-names.js';
 import { ChangingFiles } from './changing-files.js';
+import { ExpiryLog, endOf } from './expiry.js';
 import { logFailedHandshakes } from './handshake-log.js';
 import { type LoadedTls, loadTlsFiles, type TlsFiles } from './load-tls-files.js';
 import { flagError } from './port-error.js';
 import { RefusalLog } from './refusal-log.js';
 import { type RevocationList, readRevocationLists } from './revocation-list.js';
-import { ensureSelfSigned } from './self-signed.js';
+import { ensureSelfSigned, RENEW_BEFORE_MS } from './self-signed.js';
 import { verifyClients } from './verify-clients.js';
 
 /** How often the files are checked for changes, besides before each connection that a server accepts. */
 const CHECK_INTERVAL_MS = 2000;
+/** The pause after an attempt to renew a self-signed certificate. */
+const RENEW_RETRY_MS = 60_000;
 /** The longest time for a handshake. */
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
 
@@ -60,19 +64,14 @@ export class TlsCertificates {
   readonly #loaded: ChangingFiles<LoadedTls>;
   readonly #revoked: ChangingFiles<readonly RevocationList[]>;
   readonly #dialContexts = new WeakMap<LoadedTls, SecureContext>();
+  #nextRenewalAtMs = 0;
 
   /**
    * Also makes the certificate, if this process signs it itself. Throws PortError if the files cannot be used. `prefix`
    * is the prefix of the flags in errors.
    */
   static async open(files: TlsFiles, prefix: '' | 'peer-', logger: Logger): Promise<TlsCertificates> {
-    const { certFile, keyFile, selfSigned } = files;
-    if (selfSigned !== undefined) {
-      const made = await ensureSelfSigned(certFile, keyFile, selfSigned).catch((error: Error) => {
-        throw flagError(`${prefix}auto-tls`, error.message);
-      });
-      if (made) logger.info({ file: certFile }, 'generated a self-signed certificate');
-    }
+    await makeSelfSigned(files, prefix, logger);
     return new TlsCertificates(files, prefix, logger);
   }
 
@@ -86,7 +85,12 @@ export class TlsCertificates {
     const names = [certFile, keyFile, trustedCaFile, clientCertFile, clientKeyFile, files.dialCaFile ?? ''];
     this.#loaded = new ChangingFiles(names, () => this.#load());
     this.#revoked = new ChangingFiles([crlFile], () => this.#readRevoked(crlFile));
-    this.#timer = setInterval(() => this.#refresh(), checkIntervalMs);
+    const expiryLog = new ExpiryLog(logger);
+    this.#timer = setInterval(() => {
+      this.#refresh();
+      this.#renewSelfSigned();
+      expiryLog.check(this.#loaded.value.expiries, Date.now());
+    }, checkIntervalMs);
     this.#timer.unref();
   }
 
@@ -150,6 +154,12 @@ export class TlsCertificates {
     return this.#loaded.value.expiresAtMs;
   }
 
+  /** What the files in use contain: the own certificate, the trusted CAs, their expiries, and the revocation lists. */
+  get inUse(): Pick<LoadedTls, 'certificate' | 'trusted' | 'expiries'> & { revoked: readonly RevocationList[] } {
+    const { certificate, trusted, expiries } = this.#loaded.value;
+    return { certificate, trusted, expiries, revoked: this.#revoked.value };
+  }
+
   /** The common name of the client's certificate; undefined without `--client-cert-auth`. */
   commonName(socket: TLSSocket): string | undefined {
     return this.files.clientCertAuth && socket.authorized ? commonNameOf(socket.getPeerCertificate()) : undefined;
@@ -201,6 +211,17 @@ export class TlsCertificates {
     }
   }
 
+  /** The new files are then loaded like any others that have changed. */
+  #renewSelfSigned(): void {
+    const isDue =
+      Date.now() >= Math.max(this.#nextRenewalAtMs, endOf(this.#loaded.value.certificate) - RENEW_BEFORE_MS);
+    if (!isDue) return;
+    this.#nextRenewalAtMs = Date.now() + RENEW_RETRY_MS;
+    makeSelfSigned(this.files, this.#prefix, this.#logger).catch(({ message }: Error) =>
+      this.#logger.warn({}, message),
+    );
+  }
+
   /** Each by itself, so that a certificate that cannot be used does not hold back a revocation. */
   #refresh(): void {
     this.#reload(this.#loaded, 'certificates', this.files.certFile);
@@ -223,4 +244,17 @@ export class TlsCertificates {
   #trustIntermediates(server: TlsServer): void {
     if (this.#loaded.value.ca !== null) allowPartialTrustChain(server, this.#logger);
   }
+}
+
+/** Does nothing unless this process signs its own certificate, and needs a new one. Throws PortError. */
+async function makeSelfSigned(
+  { certFile, keyFile, selfSigned }: TlsFiles,
+  prefix: string,
+  logger: Logger,
+): Promise<void> {
+  if (selfSigned === undefined) return;
+  const made = await ensureSelfSigned(certFile, keyFile, selfSigned).catch((error: Error) => {
+    throw flagError(`${prefix}auto-tls`, error.message);
+  });
+  if (made) logger.info({ file: certFile }, 'generated a self-signed certificate');
 }

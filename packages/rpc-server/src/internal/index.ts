@@ -1,0 +1,4 @@
+/** For the other packages of Understudy. Any release may change these names. */
+export { certificateMaker } from '../tls/certificate-maker.js';
+export { type Expiry, expiryState } from '../tls/expiry.js';
+export { RefusalLog } from '../tls/refusal-log.js';
