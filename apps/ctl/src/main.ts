@@ -16,6 +16,10 @@ const INTERRUPTED = 130;
 const NOBODY_READS = 141;
 
 const args = process.argv.slice(2);
+// Every local user can read a command line with `ps`. Setting the title overwrites it.
+if (calledCommand(args) === 'user' || args.some((word) => /^--[\w-]*(user|password|token)(=|$)/.test(word))) {
+  process.title = `ctl ${calledCommand(args) ?? ''}`;
+}
 const interrupted = new AbortController();
 // The listener is never removed: without one, a signal would end this process and leave the program under a lock running.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
