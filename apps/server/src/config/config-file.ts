@@ -32,8 +32,16 @@ const MIN_NANOSECONDS = 1_000_000;
 /** Adds the values of flags that have none yet. Returns what was ignored, and why. Throws ConfigError. */
 export function addFromFile(file: string, given: Map<string, FlagValue>): readonly string[] {
   const values = readConfigFile(file);
-  if (values.size === 0)
+  if (values.size === 0) {
+    // A file that a failed copy has emptied must not start a lone server without any protection.
+    if (![...given.keys()].some((name) => flagOf(name)?.kind === 'urls')) {
+      throw ConfigError.forFlag(
+        'config-file',
+        `${file} is empty, and no flag gives a URL; fill it in, or omit the flag for a default server`,
+      );
+    }
     return [`--config-file: ${file} is empty, so flags that are not set elsewhere have their defaults`];
+  }
   const ignored: string[] = [];
   const refused: string[] = [];
   for (const [written, text] of values) {
