@@ -2,6 +2,7 @@
  * etcdserverpb.Auth: users, roles, permissions and authentication. Passwords do not leave the member that received
  * them.
  */
+
 import { checkPermission, type UserRecord } from '@understudy/mvcc';
 import {
   type AuthenticateRequest,
@@ -21,6 +22,7 @@ import { authChange, commands, MAX_CALLER_NAME_BYTES } from '@understudy/state-m
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { Access } from './access.js';
+import type { DenialLog } from './denial-log.js';
 import type { PasswordHash } from './password-hash.js';
 import { hashOfToken, newSecret, tokenOf } from './simple-tokens.js';
 
@@ -34,6 +36,7 @@ export interface AuthDeps {
   readonly member: Member;
   readonly access: Access;
   readonly passwords: PasswordHash;
+  readonly failedLogins: DenialLog;
 }
 
 export function addAuthService(table: ServiceTableBuilder, deps: AuthDeps): void {
@@ -146,16 +149,20 @@ async function authenticate(deps: AuthDeps, request: AuthenticateRequest, call: 
 
 /** Verifies a password against the users that this member knows now. Throws an RpcError. */
 export async function checkPassword(
-  { member, passwords }: AuthDeps,
+  { member, passwords, failedLogins }: AuthDeps,
   { name, password }: AuthenticateRequest,
-  { signal }: Call,
+  call: Call,
 ): Promise<void> {
   const { auth } = member.state.mvcc;
   if (!auth.enabled) throw RpcError.from(etcdErrors.authNotEnabled);
   const user: UserRecord | undefined = auth.user(name);
-  if (user?.noPassword === true) throw RpcError.from(etcdErrors.noPasswordUser);
-  if (!(await passwords.matches(password, user?.passwordHash, signal, name)))
-    throw RpcError.from(etcdErrors.authFailed);
+  if (user?.noPassword === true) {
+    failedLogins.log(call, name, 'the user has no password');
+    throw RpcError.from(etcdErrors.noPasswordUser);
+  }
+  if (await passwords.matches(password, user?.passwordHash, call.signal, name)) return;
+  failedLogins.log(call, name, user === undefined ? 'there is no such user' : 'the password is wrong');
+  throw RpcError.from(etcdErrors.authFailed);
 }
 
 /** Null if the password has changed before the token was applied. */

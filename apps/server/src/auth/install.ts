@@ -7,6 +7,7 @@ import type { Config } from '../config/config.js';
 import type { Member } from '../member/member.js';
 import { Access } from './access.js';
 import { type AuthDeps, addAuthService } from './auth-service.js';
+import { DenialLog } from './denial-log.js';
 import { InitialRoot } from './initial-root.js';
 import { Jwt } from './jwt.js';
 import { hashCost, PasswordHash } from './password-hash.js';
@@ -18,6 +19,7 @@ export function openAuth(member: Member): AuthDeps {
     member,
     access: new Access(member, openJwt(config), config.authTokenTtlMs),
     passwords: new PasswordHash(hashCost(config.bcryptCost)),
+    failedLogins: new DenialLog(member.logger, 'a login failed'),
   };
 }
 

@@ -2,6 +2,7 @@
  * Every call of the client port passes through here: it refuses what this member may not do now, runs the method, and
  * counts the outcome.
  */
+
 import {
   isReadOnlyCall,
   type MethodDescriptor,
@@ -21,6 +22,7 @@ import {
   type UnaryHandler,
 } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
+import { DenialLog } from '../auth/denial-log.js';
 import { fromState, isRefusal, isRefusedAsRemoved } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { isClosed } from '../member/migration-status.js';
@@ -52,6 +54,7 @@ export class Dispatcher implements RpcTarget {
   readonly #leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp' | 'catchUpOnAccess'> | null;
   readonly #leaderRequired: LeaderRequired;
   readonly #migration: MigrationGate;
+  readonly #denials: DenialLog;
   /** Null if no call is forwarded. */
   forwarder: CallForwarder | null;
 
@@ -70,6 +73,7 @@ export class Dispatcher implements RpcTarget {
     this.#table = table;
     this.#leaderRequired = new LeaderRequired(member);
     this.#migration = new MigrationGate(member);
+    this.#denials = new DenialLog(member.logger, 'a command was denied');
   }
 
   /** Rejects with an RpcError, and with nothing else. */
@@ -122,6 +126,8 @@ export class Dispatcher implements RpcTarget {
       const failed = toRpcError(fromState(error));
       if (failed.code === StatusCode.INTERNAL) {
         this.#member.logger.error({ err: error, method: method.path }, 'a call failed with an unexpected error');
+      } else if (failed.code === StatusCode.PERMISSION_DENIED && method.permission === 'admin') {
+        this.#denials.log(call, call.identity?.user ?? '', `${method.name} needs the role root`);
       }
       rpcs.unary(method, failed.code, beganMs);
       throw failed;

@@ -1,6 +1,8 @@
-/** Clients' addresses and user names are for administrators, while the rest of the status is for every user. */
-import type { MemberReport, Observation } from '@understudy/protocol';
+/** Clients, users and roles are for administrators, while the rest of the status is for every user. */
+
+import type { ClusterEvent, MemberReport, Observation } from '@understudy/protocol';
 import type { Member } from '../member/member.js';
+import { ACCESS_CHANGE } from './events/command-words.js';
 
 /** Streams share one frozen message, which is encoded once. */
 const redacted = new WeakMap<Observation, Observation>();
@@ -16,10 +18,18 @@ export function reportWithoutClients(report: MemberReport): MemberReport {
 }
 
 export function observationWithoutClients(observation: Observation): Observation {
-  const { state } = observation;
+  const { state, events } = observation;
   const result =
     redacted.get(observation) ??
-    Object.freeze({ ...observation, state: state && { ...state, reports: state.reports.map(reportWithoutClients) } });
+    Object.freeze({
+      ...observation,
+      events: events.map(eventWithoutNames),
+      state: state && { ...state, reports: state.reports.map(reportWithoutClients) },
+    });
   redacted.set(observation, result);
   return result;
+}
+
+function eventWithoutNames(event: ClusterEvent): ClusterEvent {
+  return event.type === ACCESS_CHANGE ? { ...event, text: 'a change of users or roles' } : event;
 }

@@ -3,6 +3,7 @@
  * refused, or that changed nothing, leaves no event: programs retry some until they are accepted.
  */
 
+import { MaintenanceService } from '@understudy/protocol';
 import { type ServiceTable, toRpcError } from '@understudy/rpc-server';
 import { withTimeout } from '@understudy/waiting';
 import type { Member } from '../../member/member.js';
@@ -26,7 +27,25 @@ export function withCommandEvents(table: ServiceTable, member: Member, recorder:
       return recorded(recorder, event, words, () => handler(request, call));
     });
   }
-  return { unary, checks: table.checks, streams: table.streams };
+  return { unary, checks: table.checks, streams: withSnapshotEvents(table.streams, recorder) };
+}
+
+/** A download is recorded when it begins, since one that breaks off has also revealed data. */
+function withSnapshotEvents(streams: ServiceTable['streams'], recorder: EventRecorder): ServiceTable['streams'] {
+  const result = new Map(streams);
+  for (const [method, open] of streams) {
+    if (method.path !== MaintenanceService.methods.snapshot.path) continue;
+    result.set(method, (sink, call) => {
+      void recorder.record({
+        kind: 'command',
+        type: 'snapshot',
+        text: 'snapshot save',
+        user: call.identity?.user ?? '',
+      });
+      return open(sink, call);
+    });
+  }
+  return result;
 }
 
 async function recorded(

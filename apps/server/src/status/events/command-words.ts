@@ -1,6 +1,5 @@
 /**
- * Which calls are recorded as commands, and in what words: those of `ctl`. Any user reads events, so they never have a
- * password, and nothing about users and roles but who gave the command.
+ * Which calls are recorded as commands, and in what words: those of `ctl`. They never have a password.
  */
 
 import { nameById } from '@understudy/cluster/internal/machine';
@@ -18,6 +17,9 @@ import {
   MigrationService,
 } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
+
+/** The type of a change of users or roles. Only administrators may read its text. */
+export const ACCESS_CHANGE = 'access';
 
 export interface CommandWords {
   readonly type: string;
@@ -43,6 +45,11 @@ const onMember =
   (type: string, command: string): Words<{ id: number }> =>
   ({ id }, { state }) =>
     say(type, command, nameById(state, id));
+/** Names and keys may be any text, so they are quoted unless they are plain words. */
+const onAccess = (command: string, ...names: readonly string[]): CommandWords =>
+  say(ACCESS_CHANGE, command, ...names.map((name) => (/^[\w./@:-]+$/.test(name) ? name : JSON.stringify(name))));
+const keyRange = ({ key, rangeEnd }: Record<'key' | 'rangeEnd', Uint8Array>): string[] =>
+  (rangeEnd.length === 0 ? [key] : [key, rangeEnd]).map((bytes) => Buffer.from(bytes).toString());
 
 const ROLE_FLAGS: ReadonlyMap<number, string> = new Map([
   [AddedRole.LEARNER, '--learner'],
@@ -50,6 +57,9 @@ const ROLE_FLAGS: ReadonlyMap<number, string> = new Map([
   [AddedRole.VOTER, '--voter'],
 ]);
 
+const PERMISSIONS = ['read', 'write', 'readwrite'];
+
+const auth = AuthService.methods;
 const cluster = ClusterService.methods;
 const ladder = LadderService.methods;
 
@@ -108,8 +118,21 @@ const WORDS: ReadonlyMap<string, Words<object>> = new Map([
     MigrationService.methods.step,
     ({ claim }) => claim && say('migrate', 'migrate', claim.intent === 'follow' ? '' : claim.intent),
   ),
-  row(AuthService.methods.authEnable, () => say('auth-enable', 'auth enable')),
-  row(AuthService.methods.authDisable, () => say('auth-disable', 'auth disable')),
+  row(auth.authEnable, () => say('auth-enable', 'auth enable')),
+  row(auth.authDisable, () => say('auth-disable', 'auth disable')),
+  row(auth.userAdd, ({ name }) => onAccess('user add', name)),
+  row(auth.userDelete, ({ name }) => onAccess('user delete', name)),
+  row(auth.userChangePassword, ({ name }) => onAccess('user passwd', name)),
+  row(auth.userGrantRole, ({ user, role }) => onAccess('user grant-role', user, role)),
+  row(auth.userRevokeRole, ({ name, role }) => onAccess('user revoke-role', name, role)),
+  row(auth.roleAdd, ({ name }) => onAccess('role add', name)),
+  row(auth.roleDelete, ({ role }) => onAccess('role delete', role)),
+  row(
+    auth.roleGrantPermission,
+    ({ name, perm }) =>
+      perm && onAccess('role grant-permission', name, PERMISSIONS[perm.permType] ?? '', ...keyRange(perm)),
+  ),
+  row(auth.roleRevokePermission, (request) => onAccess('role revoke-permission', request.role, ...keyRange(request))),
 ]);
 
 /** Undefined if no call of the method is recorded. */

@@ -30,7 +30,7 @@ export class EventRecorder {
 
   /** Resolves when the event is in the ring, or the first attempt has failed. Never rejects. */
   record({ kind, type, text, outcome = 'done', detail = '', user = '', term }: NewEvent): Promise<void> {
-    const { id, node, config } = this.#member;
+    const { id, node, config, logger } = this.#member;
     const event: EventRecord = {
       ...{ timeMs: Date.now(), term: term ?? node.term, kind, type, outcome },
       text: cut(text, MAX_TEXT),
@@ -38,6 +38,9 @@ export class EventRecorder {
       user: cut(user, MAX_NAME),
       member: cut(config.name || formatId(id), MAX_NAME),
     };
+    // The ring forgets old events, so an audit needs the log.
+    if (kind === 'command')
+      logger.info({ code: 'audit', user: event.user, command: event.text, outcome }, 'a command was given');
     this.#waiting = [...this.#waiting, event].slice(-MAX_WAITING);
     return this.#flush();
   }
