@@ -18,7 +18,7 @@ import {
   LadderService,
   MemberViewResponse,
 } from '@understudy/protocol';
-import { hasSlowDisk } from '@understudy/protocol/internal';
+import { hasExpiredCertificate, hasSlowDisk } from '@understudy/protocol/internal';
 import { memberEndpoints } from './client-endpoints.js';
 import { describeError } from './exit-code.js';
 import { clientFor, type GlobalFlags } from './global-flags.js';
@@ -106,6 +106,7 @@ function stateOf(clusterId: number, members: readonly SurveyedMember[]): Cluster
             answers: view !== undefined,
             logEnd: view?.logEnd,
             hasSlowDisk: hasSlowDisk(view?.problems, member.id),
+            hasExpiredCertificate: hasExpiredCertificate(view?.problems, member.id),
           })),
         ),
   });

@@ -13,6 +13,7 @@ import type { Attachment, AttachmentHost, ClusterMode } from './modes/attachment
 import type { PeerMode } from './modes/peer-mode.js';
 import type { Ports } from './modes/ports.js';
 import { ProcessReadiness } from './modes/process-readiness.js';
+import { recordClientTls } from './modes/registered-urls.js';
 import { serverHost } from './modes/server-host.js';
 import type { StandbyMode } from './modes/standby-mode.js';
 import { RemovedError, type ServerEnd } from './running-server.js';
@@ -57,6 +58,7 @@ export class Server {
     ports.peer.advertisedUrl = config.advertisePeerUrls[0];
     ports.client.explainWait('starting');
     await makeDirectory(config.dataDir, config.dataDir, environment.disk);
+    await recordClientTls(config, environment.disk);
     const host: AttachmentHost = { logger, environment, peerPort: ports.peer, mode: () => server.mode };
     const server = new Server(deps, config, await deps.attach(host, config));
     try {

@@ -16,6 +16,9 @@ export const QUICK_POLICY = 'stabilizationTime=100ms standbySyncInterval=200ms';
 export class Machine {
   /** The message of each line. */
   readonly log: string[] = [];
+  readonly lines: Record<string, unknown>[] = [];
+  /** The host of its default URLs. */
+  ownHost: string | null = null;
   #server: RunningServer | null = null;
 
   constructor(
@@ -40,9 +43,17 @@ export class Machine {
     const urls = [`--listen-client-urls=${this.clientUrl}`, `--listen-peer-urls=${this.peerUrl}`];
     const parsed = parseCommandLine([...own, ...urls, ...flags], {}, '0.0.0');
     if (parsed.kind !== 'run') throw new Error('the flags do not run a server');
-    const logger = pino({}, { write: (line) => void this.log.push(JSON.parse(line).msg) });
-    this.#server = await startServer({ logger }, resolveConfig(parsed.flags, false));
+    const logger = pino({}, { write: (line) => this.#logged(JSON.parse(line)) });
+    this.#server = await startServer(
+      { logger },
+      resolveConfig(parsed.flags, false, { peers: [], ownHost: this.ownHost }),
+    );
     return this;
+  }
+
+  #logged(line: { msg: string }): void {
+    this.lines.push(line);
+    this.log.push(line.msg);
   }
 
   /** Resolves with the first such line. */

@@ -1,4 +1,5 @@
 // The top of the first view: the cluster's health, and what to do if the cluster has stopped.
+import { securityLine } from '@understudy/protocol/internal';
 import './verdict.css';
 import type { ClusterPicture } from '@understudy/client';
 import { quotaUsage } from '@understudy/protocol/internal';
@@ -30,6 +31,7 @@ export function Verdict({ picture }: { readonly picture: ClusterPicture }) {
           <p class="muted">
             <Prose text={evidenceOf(picture)} />
           </p>
+          {state.status?.security && <p class="muted">{securityLine(state.status.security)}</p>}
         </div>
       </div>
       {lost === undefined && <Figures picture={picture} />}

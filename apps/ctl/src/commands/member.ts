@@ -274,6 +274,9 @@ function done(id: number, what: string, header: ResponseHeader | undefined): str
   return `Member ${hexId(id)} ${what} cluster ${hexId(header?.clusterId ?? 0)}`;
 }
 
+const CREDENTIALS_STAY_VALID =
+  'the machine\'s credentials stay valid: its certificate or secret lets it join again; if you no longer trust it, see "Shut a machine out" in the security reference';
+
 function addRemove(group: Command, context: RunContext): void {
   const command = group.command('remove').description('remove a member');
   command.argument('[words...]').usage('[options] <name or id>');
@@ -282,7 +285,12 @@ function addRemove(group: Command, context: RunContext): void {
     const word = memberWord(words);
     await withClient(context, command, async ({ client, printer }) => {
       const id = await memberIdOf(client, word);
-      printer.memberRemove(id, await remove({ client }, id));
+      // Before the change, after which this endpoint may be gone.
+      const shared = await sharedFlagsOf(client).catch(() => undefined);
+      const answer = await remove({ client }, id);
+      printer.memberRemove(id, answer);
+      const hasTls = answer.members.some(({ peerUrls }) => peerUrls.some((url) => url.startsWith('https:')));
+      if (hasTls || shared?.withheld.includes('cluster-secret-file')) warn(context, [CREDENTIALS_STAY_VALID]);
     });
   });
 }

@@ -43,6 +43,15 @@ const MEANINGS: Record<Code, string> = {
   'cannot-write': "The leader raises this alarm if a member's disk hangs, fails or is full.",
   'address-changed':
     'A member has a [new address](ladder.md#change-a-members-address), and needs a leader to record it.',
+  'admits-more':
+    "A machine's [security settings](security.md#machines-that-admit-more) are weaker than a voter's. The status names the flag to correct.",
+  'refuses-clients':
+    'The voters require client certificates, and a standby has a port that verifies none. Callers [get nothing](security.md#standbys) there.',
+  'local-port': 'A machine of a cluster with TLS has a [plain port for local apps](security.md#standbys).',
+  'certificate-expiring': 'A certificate or its CA is [close to its expiry](security.md#expiry).',
+  'certificate-expired':
+    'A certificate or its CA [has expired](security.md#expiry). Open connections last until they break.',
+  'lacks-backup-flags': 'A standby lacks the backup URL or the backup key that the voters have.',
   unfit: 'A machine fails an [eligibility check](ladder.md#eligibility-checks), so it cannot become a voter.',
   'limits-cluster':
     'A machine can vote, but would limit the cluster. It is [smaller than a voter](ladder.md#smaller-machines), has other timing flags, or would stop compaction if it led.',

@@ -1,5 +1,5 @@
 /** Checks the keys of `--auth-token=jwt` at the start, so that a wrong one is not found only when a client logs in. */
-import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { JWT_METHODS } from '../config/auth-token.js';
 
 export interface JwtKeys {
@@ -59,5 +59,19 @@ function checkKind(method: string, { asymmetricKeyType: type, asymmetricKeyDetai
   const bits = details?.modulusLength;
   if (bits !== undefined && bits < MIN_RSA_BITS) {
     throw new Error(`the key has ${bits} bits; fewer than ${MIN_RSA_BITS} are unsafe`);
+  }
+}
+
+/** Enough to tell two keys apart, and too little to help in guessing one. */
+const FINGERPRINT_DIGITS = 4;
+
+/** Equal on machines that accept each other's tokens. */
+export function tokenSchemeOf(jwt: Parameters<typeof checkedKeys>[0]): string {
+  try {
+    const fingerprint = createHash('sha256').update(checkedKeys(jwt).verifying).digest('hex');
+    return `${jwt.method} ${fingerprint.slice(0, FINGERPRINT_DIGITS)}`;
+  } catch {
+    // Only a standby runs with such keys: a member refuses to start.
+    return 'invalid keys';
   }
 }

@@ -35,6 +35,8 @@ export interface Config extends Required<PublicConfig>, FlagSettings {
   readonly embedded?: { readonly autoRecover: boolean } | undefined;
   /** Missing in a configuration that a program has built by hand. */
   readonly sharedValues?: SharedValues;
+  /** The URLs to listen on that no flag has named. Likewise missing. */
+  readonly defaultUrls?: readonly string[];
 }
 
 /** Fills in what a program's configuration omits. It is called where one enters the package. */

@@ -9,7 +9,8 @@ export interface ServerOptions {
   readonly dataDir?: string;
   /**
    * Where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH
-   * and unixs://PATH: a unix socket. Default: http://localhost:2379.
+   * and unixs://PATH: a unix socket. Default: http://localhost:2379; with join, this machine's address, and https
+   * if it has a certificate.
    */
   readonly listenClientUrls?: readonly string[];
   /** Additional client URLs, which are not advertised; the other client URLs still serve HTTP. */
@@ -19,7 +20,10 @@ export interface ServerOptions {
    * loopback if there are others.
    */
   readonly advertiseClientUrls?: readonly string[];
-  /** Where to listen for other members. Default: at initialAdvertisePeerUrls, or else http://localhost:2380. */
+  /**
+   * Where to listen for other members. Default: at initialAdvertisePeerUrls, or else like the default of
+   * listenClientUrls, with port 2380.
+   */
   readonly listenPeerUrls?: readonly string[];
   /** Peer URLs published to the cluster. Default: those listened on. */
   readonly initialAdvertisePeerUrls?: readonly string[];
@@ -348,8 +352,8 @@ export interface ServerOptions {
   /** Like autoTls, for peers: traffic is encrypted, but peers are not authenticated. Default: false. */
   readonly peerAutoTls?: boolean;
   /**
-   * Validity period of self-signed certificates; an expired one is regenerated at the next start. From 1 to 100.
-   * Default: 1.
+   * Validity period of self-signed certificates; the server replaces one in its last hour. From 1 to 100. Default:
+   * 100.
    */
   readonly selfSignedCertValidityYears?: number;
   /** Minimum TLS version: TLS1.2 or TLS1.3. Default: "TLS1.2". */

@@ -1,8 +1,10 @@
 /** The TLS flags for clients, and those for members. */
+
 import { basename, join } from 'node:path';
 import { getCiphers } from 'node:tls';
 import { ConfigError } from '@understudy/data-dir';
 import type { TlsFiles } from '@understudy/rpc-server';
+import { usesTls } from '../net/address-kinds.js';
 import type { FilledOptions, Warn } from './defaults.js';
 import { CombinationError, conflictError, requireTogether } from './flag-errors.js';
 
@@ -10,7 +12,7 @@ import { CombinationError, conflictError, requireTogether } from './flag-errors.
 export const CERTIFICATES = 'fixtures';
 
 /** The names of the flags for clients, and of those for members. */
-const NAMES = {
+export const TLS_FLAGS = {
   client: {
     cert: 'cert-file',
     key: 'key-file',
@@ -37,12 +39,12 @@ const NAMES = {
   },
 } as const;
 
-type Side = keyof typeof NAMES;
+type Side = keyof typeof TLS_FLAGS;
 /** How remote certificates are verified. */
 type Checks = Pick<TlsFiles, 'trustedCaFile' | 'clientCertAuth' | 'crlFile' | 'allowedCommonNames' | 'allowedHosts'>;
 type Given = ReturnType<typeof givenFor>;
 
-/** The values of the flags in `NAMES`. */
+/** The values of the flags in `TLS_FLAGS`. */
 function givenFor(options: FilledOptions, side: Side) {
   const of = <T>(client: T, peer: T): T => (side === 'client' ? client : peer);
   return {
@@ -68,7 +70,7 @@ export function tlsFiles(
   side: Side,
   urls: Readonly<Record<string, readonly string[]>>,
 ): TlsFiles | null {
-  const names = NAMES[side];
+  const names = TLS_FLAGS[side];
   const given = givenFor(options, side);
   const { cert: certFile, key: keyFile } = given;
   // As in etcd, an explicit certificate takes precedence.
@@ -76,7 +78,7 @@ export function tlsFiles(
   requireTogether({ [names.cert]: certFile, [names.key]: keyFile });
   requireTogether({ [names.dialCert]: given.dialCert, [names.dialKey]: given.dialKey });
   for (const [flag, list] of Object.entries(urls)) {
-    const secure = list.find((url) => url.startsWith('https:') || url.startsWith('unixs:'));
+    const secure = list.find(usesTls);
     if (secure !== undefined && certFile === '' && !isAuto) {
       throw ConfigError.forFlag(flag, `${secure} requires TLS; set --${names.cert} and --${names.key}`);
     }
@@ -111,7 +113,7 @@ function dialCa({ peerCertFile = '', peerTrustedCaFile = '' }: FilledOptions): P
 
 /** Why the certificates of others cannot be checked; null if they can. */
 function whyUnchecked(given: Given, side: Side, isAuto: boolean): string | null {
-  const names = NAMES[side];
+  const names = TLS_FLAGS[side];
   if (!isAuto) return given.cert === '' ? `without --${names.cert} there is no TLS` : null;
   if (side === 'peer') return `with --${names.auto} no CA signs peer certificates`;
   return given.ca === '' ? `--${names.auto} is given without --${names.ca}` : null;
@@ -119,7 +121,7 @@ function whyUnchecked(given: Given, side: Side, isAuto: boolean): string | null 
 
 /** As in etcd, the flags have no effect if `unchecked` gives a reason. Unlike there, the log says so. */
 function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn): Checks {
-  const names = NAMES[side];
+  const names = TLS_FLAGS[side];
   const flagsAmong = (...keys: (keyof Given)[]): string[] => keys.filter((key) => given[key]).map((key) => names[key]);
   const asking = flagsAmong('auth', 'commonNames', 'hosts');
   if (unchecked !== null) {

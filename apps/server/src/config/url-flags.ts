@@ -2,11 +2,11 @@
 
 import { isWildcard, withHost } from '@understudy/cluster/internal/peers';
 import { ConfigError, type ExtraUrls, parseUrls } from '@understudy/data-dir';
-import { isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
+import { isLocalOnly, isLoopback, isOfThisMachine, usesTls } from '../net/address-kinds.js';
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
 import type { ServerOptions } from './server-options.js';
 
-/** `PublicConfig` documents the fields. */
+/** `Config` documents the fields. */
 interface Urls {
   readonly listenClientUrls: readonly string[];
   readonly listenClientHttpUrls: readonly string[];
@@ -15,6 +15,7 @@ interface Urls {
   readonly listenPeerUrls: readonly string[];
   readonly advertiseClientUrls: readonly string[];
   readonly advertisePeerUrls: readonly string[];
+  readonly defaultUrls: readonly string[];
 }
 
 /** The URL forms that only local clients can use. */
@@ -22,11 +23,12 @@ const LOCAL: ExtraUrls = { anyPort: true, sockets: true };
 
 /** `host` is used in the default URLs. */
 export function urlFlags(options: ServerOptions, host: string): Urls {
-  const listenClientUrls = urlsOf(options.listenClientUrls, 'listen-client-urls', LOCAL) ?? [
-    `http://${host}:${CLIENT_PORT}`,
-  ];
+  const defaults = defaultUrlsOf(options, host);
+  const listenClientUrls = urlsOf(options.listenClientUrls, 'listen-client-urls', LOCAL) ?? defaults.client;
   const listenPeerUrls =
-    urlsOf(options.listenPeerUrls, 'listen-peer-urls', { anyPort: true }) ?? defaultPeerUrls(options, host);
+    urlsOf(options.listenPeerUrls, 'listen-peer-urls', { anyPort: true }) ??
+    listenedAsAdvertised(options) ??
+    defaults.peer;
   refuseSharedPort('listen-client-urls', listenClientUrls);
   refuseSharedPort('listen-peer-urls', listenPeerUrls);
   const peerUrls = reachedAs(listenPeerUrls, `http://${host}`);
@@ -36,32 +38,46 @@ export function urlFlags(options: ServerOptions, host: string): Urls {
   const clientUrls = forOtherMachines(reachedAs(listenClientUrls, ownUrl));
   return {
     listenClientUrls,
-    listenClientHttpUrls:
-      urlsOf(options.listenClientHttpUrls, 'listen-client-http-urls', LOCAL) ?? impliedLoopbackUrls(options, host),
+    listenClientHttpUrls: urlsOf(options.listenClientHttpUrls, 'listen-client-http-urls', LOCAL) ?? defaults.loopback,
     clientHttpUrlsImplied: options.listenClientHttpUrls === undefined,
     listenMetricsUrls: urlsOf(options.listenMetricsUrls, 'listen-metrics-urls', LOCAL) ?? [],
     listenPeerUrls,
     advertiseClientUrls:
       advertised(options.advertiseClientUrls, 'advertise-client-urls', listenClientUrls) ?? clientUrls,
     advertisePeerUrls,
+    defaultUrls: [...defaults.client, ...defaults.loopback, ...(listenPeerUrls === defaults.peer ? defaults.peer : [])],
   };
 }
 
-/** A machine that has found its own address serves loopback too: `ctl` and etcdctl look there. */
-function impliedLoopbackUrls(options: ServerOptions, host: string): string[] {
-  const isFound = options.listenClientUrls === undefined && !isLoopback(`http://${host}`);
-  return isFound ? [`http://127.0.0.1:${CLIENT_PORT}`] : [];
+/**
+ * A machine that joins others uses TLS on each port for which it has a certificate, unless another flag gives that port
+ * a plain URL. A lone server has etcd's defaults.
+ */
+function defaultUrlsOf(options: ServerOptions, host: string): Record<'client' | 'loopback' | 'peer', string[]> {
+  const joins = (options.join ?? options.discoverySrv) !== undefined || options.initialClusterState === 'existing';
+  const scheme = (hasCertificate: unknown, namedUrls: readonly string[] | undefined): string =>
+    joins && hasCertificate && (namedUrls?.some(usesTls) ?? true) ? 'https' : 'http';
+  // Machines that bootstrap together dial each other at the URLs of --join.
+  const listed = options.bootstrap || options.bootstrapExpect ? urlsOf(options.join, 'join') : undefined;
+  const peer = [`${scheme(options.peerCertFile || options.peerAutoTls, listed)}://${host}:${PEER_PORT}`];
+  if (options.listenClientUrls !== undefined) return { peer, client: [], loopback: [] };
+  const published = urlsOf(options.advertiseClientUrls, 'advertise-client-urls', LOCAL);
+  const clientAt = (at: string): string =>
+    `${scheme(options.certFile || options.autoTls, published)}://${at}:${CLIENT_PORT}`;
+  // A machine that has found its own address serves loopback too: `ctl` and etcdctl look there.
+  const addsLoopback = options.listenClientHttpUrls === undefined && !isLoopback(clientAt(host));
+  return { peer, client: [clientAt(host)], loopback: addsLoopback ? [clientAt('127.0.0.1')] : [] };
 }
 
 /**
  * A member listens where it tells the others to dial. A name, or an address that is translated on its way here, may
  * lead to any interface.
  */
-function defaultPeerUrls(options: ServerOptions, host: string): string[] {
+function listenedAsAdvertised(options: ServerOptions): string[] | undefined {
   const dialled = (urlsOf(options.initialAdvertisePeerUrls, 'initial-advertise-peer-urls', LOCAL) ?? []).filter(
     (url) => url.startsWith('http') && !url.endsWith(':0'),
   );
-  if (dialled.length === 0) return [`http://${host}:${PEER_PORT}`];
+  if (dialled.length === 0) return undefined;
   const everywhere = (url: string): string => withHost(url, url.includes('[') ? '[::]' : '0.0.0.0');
   const port = (url: string): string => url.slice(url.lastIndexOf(':'));
   const foreignPorts = new Set(dialled.filter((url) => !isOfThisMachine(url)).map(port));

@@ -25,9 +25,11 @@ import type { Network } from '../environment.js';
 import { dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
+import { AnonymousDial } from './anonymous-dial.js';
 import { clientTargets } from './client-target.js';
 import { portOptions } from './port-options.js';
 import { TargetVerifier } from './target-verifier.js';
+import { TrustedCallers } from './trusted-callers.js';
 import { LIVENESS_TIMEOUT_MS, UnreachableMembers } from './unreachable-members.js';
 
 /** A standby or a member, as far as forwarding needs it. */
@@ -59,6 +61,7 @@ const BETWEEN_MODES: ProbeSource = {
 export class ForwardingPort extends ClientPort {
   /** Decides whether the machine at an address may get calls. */
   readonly verify: TargetVerifier['verify'];
+  readonly callers = new TrustedCallers();
   readonly #logger: Logger;
   readonly #network: Network;
   readonly #reserve: DescriptorReserve;
@@ -127,19 +130,31 @@ export class ForwardingPort extends ClientPort {
     this.#livenessMs = peerTimeoutMs(config, LIVENESS_TIMEOUT_MS);
     this.#source = source;
     if (this.#forwarder !== null) return;
-    this.#forwarder = forwardingBackend(
+    const { certificates } = this;
+    const trusted = this.#newForwarder(config);
+    this.#forwarder =
+      certificates === null
+        ? trusted
+        : this.callers.divide(certificates, trusted, this.#newForwarder(config, new AnonymousDial(certificates)));
+  }
+
+  #newForwarder(config: Config, anonymous?: AnonymousDial): ClientBackend {
+    return forwardingBackend(
       {
         guard: hostGuard(config, this.machineUrls),
         logger: this.#logger,
         reserve: this.#reserve,
         ...verifiedBy(this.verify, this.dial),
-        tls: this.dial.tls,
+        tls: (anonymous ?? this.dial).tls,
         routes: this.routes,
         targets: () => this.#parse(...this.targets()),
         servesDirectly: () => this.#member !== null && this.#source?.votes === true,
         standby: () => this.#standby?.registration ?? '1',
-        onConnection: (target, connection) => this.#unreachable.track(target, connection),
-        outage: () => this.#source?.outage ?? null,
+        onConnection: (target, connection) => {
+          this.#unreachable.track(target, connection);
+          anonymous?.track(connection);
+        },
+        outage: () => this.#source?.outage ?? anonymous?.refusal ?? null,
       },
       { ...portOptions(config), mode: config.standbyMode },
     );

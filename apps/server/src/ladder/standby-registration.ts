@@ -1,7 +1,7 @@
 /** Serves the `Registrar` to standbys over native RPC, on the peer port. There are no users there: see `StandbyTrust`. */
 import { TLSSocket } from 'node:tls';
 import type { Registrar } from '@understudy/cluster/internal/ladder';
-import { StandbyService } from '@understudy/protocol';
+import { type StandbyReport, StandbyService } from '@understudy/protocol';
 import { closeWith, HostGuard, rawHttpResponse, ServiceTableBuilder, WebSocketRpcServer } from '@understudy/rpc-server';
 import { Access } from '../auth/access.js';
 import { Dispatcher } from '../dispatch/dispatcher.js';
@@ -22,7 +22,9 @@ const CERTIFIED = 'certified';
 
 export function openRegistrar(member: Member, registrar: Registrar): OpenRegistrar {
   const table = new ServiceTableBuilder();
-  table.addStream(StandbyService.methods.register, (sink, call) => registrar.open(sink, call.commonName === CERTIFIED));
+  table.addStream(StandbyService.methods.register, (sink, call) =>
+    registrar.open(sink, call.commonName === CERTIFIED && isDialledWithTls),
+  );
   // Peers may use any host name; web pages are refused.
   const guard = new HostGuard({ ownHosts: [], extraHosts: ['*'], origins: [] });
   const dispatcher = new Dispatcher(member, table, new Access(member, null, NO_TOKENS_MS));
@@ -41,4 +43,12 @@ export function openRegistrar(member: Member, registrar: Registrar): OpenRegistr
       sockets.close();
     },
   };
+}
+
+/**
+ * The CA may sign users' certificates too. Only a machine has one that is valid for a server at its address, and the
+ * members see that one only if they dial it with TLS.
+ */
+function isDialledWithTls({ peerUrls }: Pick<StandbyReport, 'peerUrls'>): boolean {
+  return peerUrls.every((url) => url.startsWith('https:'));
 }

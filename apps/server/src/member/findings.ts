@@ -1,5 +1,7 @@
 /** What the checks around a member have found. Each part has one writer; the member gets them all when it is created. */
+
 import type { IdentityStatus } from '@understudy/cluster/internal/machine';
+import type { CertificateExpiry } from '@understudy/protocol';
 import type { PodProblem } from '../kubernetes/pod-check.js';
 
 /** What the repair of the state has last found out. */
@@ -20,6 +22,8 @@ export interface AttachmentFindings {
 export interface Findings extends AttachmentFindings {
   readonly identity: Readonly<IdentityStatus>;
   readonly repair: Readonly<RepairStatus>;
+  /** Default: none. */
+  readonly certificates?: () => readonly CertificateExpiry[];
 }
 
 export function idleRepair(): RepairStatus {

@@ -35,6 +35,7 @@ import { type OpenMember, peerBackend } from '../member/open/open-member.js';
 import { followClusterVersion } from '../member/tasks/directory-format.js';
 import { publishMemoryLimit } from '../member/tasks/memory-notice.js';
 import type { PeerPort } from '../peers/peer-port.js';
+import { ownCertificates } from '../security/own-security.js';
 import { withCommandEvents } from '../status/events/command-events.js';
 import { EventRecorder } from '../status/events/event-recorder.js';
 import { addHealthService, type HealthSource } from '../status/health-service.js';
@@ -155,7 +156,7 @@ export function newMember(
   const headroom = tasks.add(new DiskHeadroom(parts, () => files.disk.freeBytes?.(files.folder)));
   return new Member({
     ...parts,
-    findings: { ...attached, identity, repair },
+    findings: { ...attached, identity, repair, certificates: () => ownCertificates(config, deps) },
     keptData: () =>
       machine.setAside.missingFrom({ clusterId: formatId(clusterId), founders: opened.founding.founders }),
     isUnattended: environment.isUnattended,

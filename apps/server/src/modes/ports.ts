@@ -1,17 +1,17 @@
 /** The peer port and the client port of a process. They stay bound while it changes its mode. */
 
-import { dataDirectoryOf, readKnownMembers } from '@understudy/cluster/internal/directory';
 import {
   descriptorReserves,
   type HttpRoute,
   HttpRoutes,
+  type Listen,
   PortError,
   TlsCertificates,
   type TlsFiles,
 } from '@understudy/rpc-server';
-import type { Disk } from '@understudy/store';
 import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
+import { tlsWarnings } from '../config/config-warnings.js';
 import { hostGuard } from '../config/host-names.js';
 import { withServedUrls } from '../config/served-urls.js';
 import { withConsole } from '../console/console-route.js';
@@ -19,6 +19,7 @@ import type { Environment } from '../environment.js';
 import { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { PeerPort } from '../peers/peer-port.js';
 import type { Logger } from '../telemetry/logger.js';
+import { formerPeerUrls, withRegisteredSchemes } from './registered-urls.js';
 
 interface PortsDeps {
   readonly logger: Logger;
@@ -55,7 +56,10 @@ export class Ports {
 
   /** Resolves with the configuration that has the ports which the system chose. */
   async listen(): Promise<Config> {
-    const config = this.#config;
+    const { logger, environment } = this.#deps;
+    const config = await withRegisteredSchemes(this.#config, environment.disk);
+    if (config !== this.#config) for (const { code, text } of tlsWarnings(config)) logger.warn({ code }, text);
+    this.#config = config;
     const listenPeerUrls = await this.#listenForPeers();
     const served = await this.client.listen(
       config.listenClientUrls,
@@ -63,7 +67,7 @@ export class Ports {
       hostGuard(config),
       await this.#loadCertificates(config.clientTls, ''),
       this.#reserves,
-      this.#deps.environment.network.listen,
+      this.#clientListener(config.listenClientUrls),
     );
     this.#config = withServedUrls(config, {
       listenPeerUrls,
@@ -103,29 +107,23 @@ export class Ports {
     });
   }
 
+  /** A port for local apps is one that the operator has asked for, so a default URL never is. */
+  #clientListener(urls: readonly string[]): Listen {
+    const { listen } = this.#deps.environment.network;
+    return urls.some((url) => this.#config.defaultUrls?.includes(url))
+      ? listen
+      : this.client.callers.notingLocalApps(listen);
+  }
+
   async #listenForHttp(): Promise<readonly string[]> {
-    const { logger, environment } = this.#deps;
+    const { logger } = this.#deps;
     const { listenClientHttpUrls: urls, clientHttpUrlsImplied } = this.#config;
     try {
-      return await this.client.listenAlso(urls, this.#reserves, environment.network.listen);
+      return await this.client.listenAlso(urls, this.#reserves, this.#clientListener(urls));
     } catch (error) {
       if (!(error instanceof PortError) || !clientHttpUrlsImplied) throw error;
       logger.warn({ urls }, 'loopback is not served, since its port is taken; give ctl --endpoints');
       return [];
     }
   }
-}
-
-/**
- * The cluster keeps the peer URL that a member had at first, so a port that the system chose must serve again.
- * Returns `listenPeerUrls`, with the ports that the cluster knows in place of port 0. Null if that changes nothing.
- */
-async function formerPeerUrls({ dataDir, listenPeerUrls }: Config, disk: Disk): Promise<string[] | null> {
-  if (!listenPeerUrls.some((url) => url.endsWith(':0'))) return null;
-  // The start explains a directory that cannot be read, when it opens the log.
-  const known = await readKnownMembers(dataDirectoryOf(dataDir).member, disk).catch(() => null);
-  const stored = known?.members.find(({ id }) => id === known.self)?.peerUrls ?? [];
-  const free = stored.filter((url) => !listenPeerUrls.includes(url));
-  const urls = listenPeerUrls.map((url) => free.find((former) => former.replace(/:\d+$/, ':0') === url) ?? url);
-  return urls.join() === listenPeerUrls.join() ? null : urls;
 }

@@ -1,6 +1,7 @@
 /** What the server supplies to `runMachine`: its flags and ports, its decision for an empty directory, and its services. */
 
 import type { MachineHost } from '@understudy/cluster/internal/machine';
+import { MachineSecurity } from '@understudy/protocol';
 import { decide } from '../bootstrap/decide.js';
 import { decideStart, withNonce } from '../bootstrap/decide-start.js';
 import { createProbe } from '../bootstrap/probe.js';
@@ -8,6 +9,7 @@ import { ADVICE } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 import { identityOptions } from '../member/identity-options.js';
 import { prepareStorage } from '../member/open/open-member.js';
+import { ownSecurity } from '../security/own-security.js';
 import { connectByRpc } from '../standby/registration-link.js';
 import { standbyFromConfig } from '../standby/standby-machine.js';
 import { openTraces } from '../telemetry/traces.js';
@@ -60,8 +62,9 @@ export function serverHost(deps: HostDeps): ServerHost {
     prepareStandby: async ({ wasMember }) => {
       // The SRV records may have changed since the start, and a standby may know no other address.
       if (wasMember) await deps.discover();
+      const security = ownSecurity(config(), deps);
       return {
-        description: standbyFromConfig(config(), []),
+        description: { ...standbyFromConfig(config(), []), hostReport: () => MachineSecurity.encode(security()) },
         connect: connectByRpc(peerPort.dial),
         advice: { recovery: ADVICE.recovery, otherCluster: ADVICE.join, ...environment.standbyAdvice },
         onLeaderChange: () => clientPort.leaderChanged(),

@@ -26,3 +26,12 @@ function interfaceAddresses(): string[] {
     return [];
   }
 }
+
+/** Whether a port that listens at this URL takes connections only from this machine. */
+export function listensLocally(url: string): boolean {
+  return url.startsWith('unix') || isLoopback(url);
+}
+
+export function usesTls(url: string): boolean {
+  return /^(https|unixs):/.test(url);
+}

@@ -8,6 +8,7 @@ import { type Problem, problemOf } from '@understudy/membership';
 import { LadderMember, LadderService, type MemberViewResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
+import { certificateProblems } from '../member/health/certificate-problems.js';
 import { localProblems } from '../member/health/problems.js';
 import { logEndOf } from '../member/log-end.js';
 import type { Member } from '../member/member.js';
@@ -34,10 +35,13 @@ function isBlocked({ state }: Member): boolean {
   return state.integrity.status().corruption?.blocksApply === true;
 }
 
-/** What `/readyz` tells everybody too. */
+/** What `/readyz` and `/metrics` tell everybody too. */
 function publicProblems(member: Member): Problem[] {
   const self = { id: member.id, name: member.config.name };
-  return isBlocked(member) ? [problemOf('repair-blocked', self, 'a write waits for it')] : [];
+  return [
+    ...(isBlocked(member) ? [problemOf('repair-blocked', self, 'a write waits for it')] : []),
+    ...certificateProblems(self, member.findings.certificates?.() ?? []),
+  ];
 }
 
 function viewOf(member: Member, withFaults: boolean): MemberViewResponse {

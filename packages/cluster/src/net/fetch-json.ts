@@ -42,7 +42,7 @@ export async function fetchAnswer(url: string, options: FetchOptions): Promise<F
   try {
     return await ask(new URL(url), { ...options, dial: { ...options.dial, lookup } }, late.signal);
   } catch (cause) {
-    throw new Error(causeOf(cause as Error, options.timeoutMs), { cause });
+    throw new Error(causeOf(cause as Error, options.timeoutMs) + schemeHint(url, cause as Error), { cause });
   } finally {
     clearTimeout(timer);
   }
@@ -101,4 +101,9 @@ async function readBounded(response: IncomingMessage): Promise<string | null> {
 function causeOf(error: Error, timeoutMs: number): string {
   if (error instanceof AggregateError) return causeOf(error.errors[0], timeoutMs);
   return error.name === 'AbortError' ? `no answer within ${timeoutMs} ms` : error.message;
+}
+
+/** A port with TLS closes a plain connection without an answer. */
+function schemeHint(url: string, { code }: NodeJS.ErrnoException): string {
+  return url.startsWith('http:') && code === 'ECONNRESET' ? ' (if that port uses TLS, write https:// in its URL)' : '';
 }

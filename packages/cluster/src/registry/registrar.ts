@@ -16,7 +16,7 @@ import { gathered, gatherMs, TurnQueue } from './standby-batches.js';
 import { CLONE_TEXT, StandbyClones } from './standby-clones.js';
 import type { NewReservation, StandbyRegistry } from './standby-registry.js';
 import { keptDataIn, reportOf, sameReport, validateReport } from './standby-report.js';
-import { type InstructionSink, instructionFor, StandbyStream } from './standby-stream.js';
+import { type Certified, type InstructionSink, instructionFor, StandbyStream } from './standby-stream.js';
 
 const NO_HISTORY = { drained: false, failedActivations: 0, reservation: null } as const;
 
@@ -72,8 +72,8 @@ export class Registrar implements StandbyRegistry {
     this.#leadershipChanged();
   }
 
-  /** Accepts the stream of a standby. `certified`: the host has authenticated its connection. */
-  open(sink: InstructionSink, certified = false): ReportHandler {
+  /** Accepts the stream of a standby. */
+  open(sink: InstructionSink, certified: Certified = false): ReportHandler {
     const stream = new StandbyStream(sink, certified);
     this.#streams.add(stream);
     return {
@@ -103,6 +103,11 @@ export class Registrar implements StandbyRegistry {
   /** The same object for as long as the standby stays connected; undefined if it is not. */
   connectionOf(registrationId: number): object | undefined {
     return this.#byRegistration.get(formatId(registrationId));
+  }
+
+  /** See `StandbyReport.hostReport`. Undefined if the standby is not connected, or has sent none. */
+  hostReportOf(registrationId: number): Uint8Array | undefined {
+    return this.#byRegistration.get(formatId(registrationId))?.hostReport;
   }
 
   /** The connected standbys that have data which the cluster may lack. */
@@ -162,6 +167,8 @@ export class Registrar implements StandbyRegistry {
     }
     const checked = validateReport(raw, clusterId, stream.report);
     stream.keptData = keptDataIn(raw);
+    // A copy, since the bytes may be part of a larger buffer.
+    stream.hostReport = raw.hostReport && new Uint8Array(raw.hostReport);
     const challenge = stream.examine(raw, this.#admission.trust.secrets);
     if (!checked.ok) this.#remove(stream, 'refused', checked.text);
     else if (challenge !== null) this.#send(stream, { challenge, nextCheckMs: 0 });

@@ -15,6 +15,9 @@ export interface InstructionSink {
   end(error?: unknown): void;
 }
 
+/** Whether the host has authenticated the machine on this connection. That may depend on what the machine reports. */
+export type Certified = boolean | ((report: StandbyReport) => boolean);
+
 export class StandbyStream {
   /** Why the machine could not vote; empty if it could, undefined until it has been inspected. */
   unfit: string | undefined;
@@ -23,23 +26,24 @@ export class StandbyStream {
   report: StandbyReportRecord | null = null;
   /** From the last report. It is not replicated. */
   keptData: KeptData | null = null;
+  /** Likewise. */
+  hostReport: Uint8Array | undefined;
   /** The credentials that came with the last report. */
   evidence: Evidence = 'nothing';
   /** The last instruction for a registered standby; null before the first. */
   lastSent: Pick<StandbyInstruction, 'reserved' | 'untrusted'> | null = null;
-  readonly #certified: boolean;
+  readonly #certifies: (report: StandbyReport) => boolean;
   #challenge: Uint8Array | null = null;
 
-  /** `certified`: the connection has a checked peer certificate. */
-  constructor(sink: InstructionSink, certified: boolean) {
+  constructor(sink: InstructionSink, certified: Certified) {
     this.sink = sink;
-    this.#certified = certified;
+    this.#certifies = typeof certified === 'boolean' ? () => certified : certified;
   }
 
   /** Sets `evidence` and returns null, or returns the challenge that the machine must answer first. */
   examine(report: StandbyReport, secrets: readonly Uint8Array[]): Uint8Array | null {
     const { proof } = report;
-    if (this.#certified) this.evidence = 'certificate';
+    if (this.#certifies(report)) this.evidence = 'certificate';
     else if (proof === undefined) this.evidence = 'nothing';
     else if (secrets.length === 0) this.evidence = 'unchecked-secret';
     else if (this.#challenge === null) {

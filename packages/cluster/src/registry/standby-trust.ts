@@ -64,10 +64,12 @@ export class StandbyTrust {
   }
 
   /** Why a machine is not trusted, and what to do, for its own log and for an operator. */
-  explain({ registration }: StandbyReportRecord, evidence: Evidence | undefined): string {
+  explain({ registration, peerUrls }: StandbyReportRecord, evidence: Evidence | undefined): string {
     const { secret, untrusted } = this.#member.advice;
+    const hasTls = (urls: readonly string[]): boolean => urls.every((url) => url.startsWith('https:'));
+    const lacksTls = !hasTls(peerUrls) && this.#member.state.members.list().some((member) => hasTls(member.peerUrls));
     const causes: Partial<Record<Evidence, string>> = {
-      nothing: `it has neither ${secret} nor a verified peer certificate`,
+      nothing: `it has neither ${secret} nor a verified peer certificate${lacksTls ? ', which needs https peer URLs' : ''}`,
       'other-secret': `its ${secret} differs from the leader's`,
       'unchecked-secret': `authentication is enabled, and the leader has no ${secret} to check its secret with`,
     };

@@ -74,6 +74,7 @@ export class RegistrationSession {
   #report(): StandbyReport {
     const { name, peerUrls, clientUrls, zone, standbyOnly, secret, secrets = secret ? [secret] : [] } = this.#machine;
     const kept = this.#machine.keptData?.();
+    const hostReport = this.#machine.hostReport?.();
     const report: StandbyReport = {
       registration: this.#owner.registration,
       ...{ name, zone, standbyOnly, peerUrls: [...peerUrls], clientUrls: [...clientUrls] },
@@ -83,6 +84,7 @@ export class RegistrationSession {
       leaving: this.#owner.leaving === true,
       configIndex: this.#cluster.appliedIndex,
       ...(kept && { keptFolders: kept.names.join(' '), keptBytes: kept.bytes }),
+      ...(hostReport && { hostReport }),
     };
     if (secrets.length === 0) return report;
     const challenge = this.#challenge;

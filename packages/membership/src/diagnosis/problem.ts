@@ -9,7 +9,7 @@ import { describeFault, type MemberFault } from '../view/fault.js';
 export interface Problem {
   /** A stable identifier of the kind of problem. Later releases add more. */
   readonly code: string;
-  /** `critical`: writes are refused or data is at risk. `warning`: it needs attention. `info`: it needs no action. */
+  /** `critical`: writes are refused, or data is at risk or exposed. `warning`: it needs attention. `info`: it needs no action. */
   readonly severity: string;
   /** The member that has the problem; 0 for a standby or the whole cluster. */
   readonly memberId: number;
@@ -28,6 +28,7 @@ const SEVERITIES = ['critical', 'warning', 'info'] as const;
 type Kind = readonly [severity: (typeof SEVERITIES)[number], says: string, remedy: string];
 
 const FIX_DISK = 'Read its log, and free or replace its disk.';
+const REPLACE_CERTIFICATE = 'Replace the file with a renewed one. The server reads it without a restart.';
 const CHECK_MEMBER = 'Check its disk and its network, or remove it.';
 
 /** The code of an alarm or a fault is its own name. A server fills in REVISION. */
@@ -157,6 +158,16 @@ const KINDS = {
     'warning',
     'refuses clients until authentication is enabled',
     'If this lasts, start the voters with --initial-root-password-file.',
+  ],
+  'admits-more': ['critical', 'admits callers whom a voter refuses', ''],
+  'refuses-clients': ['warning', 'cannot forward clients whose certificates it does not verify', ''],
+  'local-port': ['info', 'serves local apps without TLS', ''],
+  'certificate-expiring': ['warning', 'has a certificate that expires soon', REPLACE_CERTIFICATE],
+  'certificate-expired': ['critical', 'has an expired certificate, so new connections fail', REPLACE_CERTIFICATE],
+  'lacks-backup-flags': [
+    'info',
+    'could not write the backups as a member',
+    "Restart it with the voters' --backup-url and --backup-key-file.",
   ],
   withheld: ['warning', 'refuses writes until it has ruled out a second cluster', 'If this lasts, read its log.'],
   'status-incomplete': ['info', 'This status is incomplete', 'Run the command again, or try another endpoint.'],

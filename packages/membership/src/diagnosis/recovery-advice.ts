@@ -25,6 +25,8 @@ export interface RecoveryCandidate {
   readonly logEnd: LogEnd | undefined;
   /** Whether the member reports that its syncs are slow. */
   readonly hasSlowDisk?: boolean;
+  /** Whether the member reports that one of its certificates has expired. */
+  readonly hasExpiredCertificate?: boolean;
 }
 
 const CHECK_PEERS = 'check that the members reach each other at their peer URLs, and read their logs.';
@@ -36,6 +38,12 @@ const ORDER = 'the highest last term, and among those the highest last index';
  * cluster.
  */
 export function recoveryAdvice(members: readonly RecoveryCandidate[]): string[] {
+  const expired = members.filter(({ hasExpiredCertificate }) => hasExpiredCertificate);
+  if (expired.length > 0) {
+    return [
+      `Replace the expired certificates of ${namesOf(expired)}, and check those of the other machines. That needs no restart.`,
+    ];
+  }
   const voters = members.filter(({ isVoter }) => isVoter);
   if (voters.length === 0) return [`If it stays so, ${CHECK_PEERS}`];
   const down = voters.filter(({ answers }) => !answers);

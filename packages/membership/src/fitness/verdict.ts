@@ -9,7 +9,7 @@ import type { StandbyView } from '../view/standby-view.js';
 import { capacityReasons } from './capacity.js';
 import { linkReasons } from './links.js';
 import { reason, type VerdictReason } from './reason.js';
-import { settingReasons } from './settings.js';
+import { peerTlsReasons, settingReasons } from './settings.js';
 
 export interface Verdict {
   readonly state: 'fit' | 'unfit' | 'unverified';
@@ -70,10 +70,8 @@ function inspectionReasons(view: ClusterView, machine: Machine): VerdictReason[]
   const { stateSize } = view;
   if (inspection == null || stateSize === undefined) return [NOT_CHECKED];
   const voters = membersInRole(view, MemberRole.Voter).filter(({ id }) => !('id' in machine) || id !== machine.id);
-  const links = linkReasons(
-    inspection,
-    voters.filter(({ answers }) => answers),
-  );
+  const answering = voters.filter(({ answers }) => answers);
+  const links = [...peerTlsReasons(machine, voters), ...linkReasons(inspection, answering)];
   const { profile, isEarlierRelease } = inspection;
   if (profile === null) return [...links, isEarlierRelease ? EARLIER_RELEASE : NOT_CHECKED];
   const profiles = voters.flatMap((voter) => voter.inspection?.profile ?? []);

@@ -58,7 +58,8 @@ export function describeCutOff(member: MemberView, voters: readonly MemberView[]
 /** In a joint configuration, the smaller value of the two halves. */
 function toleranceWithout(view: ClusterView, fails: (voter: MemberView) => boolean): number {
   const halves = [membersInRole(view, MemberRole.Voter).map(({ id }) => id), view.outgoingVoters];
-  const left = view.members.filter((member) => !fails(member));
+  // A voter with an expired certificate works only until its connections break.
+  const left = view.members.filter((member) => !fails(member) && !member.inspection?.profile?.hasExpiredCertificate);
   const toleranceOf = (ids: readonly number[]): number =>
     toleranceWith(
       left.filter(({ id }) => ids.includes(id)),

@@ -32,6 +32,10 @@ export interface MachineProfile {
   readonly requiresClientCertificates: boolean;
   /** Why clients would reject the machine's certificate; empty if no reason is known. */
   readonly certificateFault: string;
+  /** Whether the machine listens for peers without TLS; undefined if that is not known. */
+  readonly hasPlainPeerPort?: boolean | undefined;
+  /** Whether a certificate that the machine uses has expired, so that new connections fail. */
+  readonly hasExpiredCertificate?: boolean | undefined;
 }
 
 /** The profile of a machine whose service has no transactions and no tokens. All such machines agree on those. */

@@ -133,6 +133,7 @@ export {
   AddedRoleEnum,
   ClusterStatusRequest,
   ClusterStatusResponse,
+  ClusterSecurity,
   ZoneStatusList,
   ZoneStatus,
   MachineVerdict,
@@ -238,6 +239,9 @@ export {
   InspectResponse,
   InspectedDial,
   InspectedProfile,
+  MachineSecurity,
+  PortSecurity,
+  CertificateExpiry,
 } from './understudy-v1.js';
 export { ServingStatus, ServingStatusEnum, HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 export {

@@ -134,6 +134,8 @@ export interface ClusterStatusResponse {
   zones?: ZoneStatusList | undefined;
   /** of the voters' oldest report of their links; absent: some are unchecked */
   linksAgeMs?: number | undefined;
+  /** absent from earlier releases */
+  security?: ClusterSecurity | undefined;
 }
 
 export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
@@ -163,6 +165,7 @@ export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
   if (m.wantedVoters !== undefined) n += 2 + sizeOfUint64(m.wantedVoters);
   if (m.zones !== undefined) n += 2 + sizeOfLength(sizeZoneStatusList(m.zones));
   if (m.linksAgeMs !== undefined) n += 2 + sizeOfUint64(m.linksAgeMs);
+  if (m.security !== undefined) n += 2 + sizeOfLength(sizeClusterSecurity(m.security));
   return n;
 }
 
@@ -275,6 +278,11 @@ export function writeClusterStatusResponse(m: ClusterStatusResponse, w: WireWrit
     w.varint32(200);
     w.uint64(m.linksAgeMs);
   }
+  if (m.security !== undefined) {
+    w.varint32(322);
+    w.varint32(sizeClusterSecurity(m.security));
+    writeClusterSecurity(m.security, w);
+  }
 }
 
 export function readClusterStatusResponse(r: WireReader, end: number): ClusterStatusResponse {
@@ -303,6 +311,7 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
   let wantedVoters: number | undefined = undefined;
   let zones: ZoneStatusList | undefined = undefined;
   let linksAgeMs: number | undefined = undefined;
+  let security: ClusterSecurity | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -382,6 +391,9 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
       case 200:
         linksAgeMs = r.uint64(end);
         break;
+      case 322:
+        security = readClusterSecurity(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterStatusResponse', ClusterStatusResponse.fields);
     }
@@ -413,6 +425,7 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
     wantedVoters,
     zones,
     linksAgeMs,
+    security,
   };
 }
 
@@ -467,6 +480,10 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       messageType: () => ZoneStatusList,
     }),
     /* @__PURE__ */ describeField(25, 'links_age_ms', 'linksAgeMs', 'linksAgeMs', 'uint64', { oneof: '_links_age_ms' }),
+    /* @__PURE__ */ describeField(40, 'security', 'security', 'security', 'message', {
+      oneof: '_security',
+      messageType: () => ClusterSecurity,
+    }),
   ],
   create(init?: Partial<ClusterStatusResponse>): ClusterStatusResponse {
     return {
@@ -495,6 +512,7 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       wantedVoters: init?.wantedVoters,
       zones: init?.zones,
       linksAgeMs: init?.linksAgeMs,
+      security: init?.security,
     };
   },
   sizeOf: sizeClusterStatusResponse,
@@ -511,6 +529,150 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
   decode(bytes: Uint8Array): ClusterStatusResponse {
     const r = new WireReader(bytes);
     return readClusterStatusResponse(r, r.end);
+  },
+};
+
+/** What protects the cluster. The weakest machine counts. */
+export interface ClusterSecurity {
+  requiresLogin: boolean;
+  /** plain, tls, mutual-tls (callers need a certificate) or unknown */
+  clients: string;
+  /** likewise */
+  peers: string;
+  /** until the first certificate expires; 0 if one has; absent without certificates */
+  expiresInMs?: number | undefined;
+  /** absent without backups */
+  encryptsBackups?: boolean | undefined;
+  /** running machines that have not reported their settings */
+  unchecked: number;
+  /** machines that admit callers whom a voter refuses */
+  exposed: number;
+}
+
+export function sizeClusterSecurity(m: ClusterSecurity): number {
+  let n = 0;
+  if (m.requiresLogin) n += 2;
+  if (m.clients !== '') n += 1 + sizeOfString(m.clients);
+  if (m.peers !== '') n += 1 + sizeOfString(m.peers);
+  if (m.expiresInMs !== undefined) n += 1 + sizeOfInt64(m.expiresInMs);
+  if (m.encryptsBackups !== undefined) n += 2;
+  if (m.unchecked !== 0) n += 1 + sizeOfUint64(m.unchecked);
+  if (m.exposed !== 0) n += 1 + sizeOfUint64(m.exposed);
+  return n;
+}
+
+export function writeClusterSecurity(m: ClusterSecurity, w: WireWriter): void {
+  if (m.requiresLogin) {
+    w.byte(8);
+    w.bool(m.requiresLogin);
+  }
+  if (m.clients !== '') {
+    w.byte(18);
+    w.string(m.clients);
+  }
+  if (m.peers !== '') {
+    w.byte(26);
+    w.string(m.peers);
+  }
+  if (m.expiresInMs !== undefined) {
+    w.byte(32);
+    w.int64(m.expiresInMs);
+  }
+  if (m.encryptsBackups !== undefined) {
+    w.byte(40);
+    w.bool(m.encryptsBackups);
+  }
+  if (m.unchecked !== 0) {
+    w.byte(48);
+    w.uint64(m.unchecked);
+  }
+  if (m.exposed !== 0) {
+    w.byte(56);
+    w.uint64(m.exposed);
+  }
+}
+
+export function readClusterSecurity(r: WireReader, end: number): ClusterSecurity {
+  let requiresLogin: boolean = false;
+  let clients: string = '';
+  let peers: string = '';
+  let expiresInMs: number | undefined = undefined;
+  let encryptsBackups: boolean | undefined = undefined;
+  let unchecked: number = 0;
+  let exposed: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        requiresLogin = r.bool(end);
+        break;
+      case 18:
+        clients = r.string(end);
+        break;
+      case 26:
+        peers = r.string(end);
+        break;
+      case 32:
+        expiresInMs = r.int64(end);
+        break;
+      case 40:
+        encryptsBackups = r.bool(end);
+        break;
+      case 48:
+        unchecked = r.uint64(end);
+        break;
+      case 56:
+        exposed = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ClusterSecurity', ClusterSecurity.fields);
+    }
+  }
+
+  return { requiresLogin, clients, peers, expiresInMs, encryptsBackups, unchecked, exposed };
+}
+
+export const ClusterSecurity: MessageType<ClusterSecurity> = {
+  typeName: 'understudy.v1.ClusterSecurity',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'requires_login', 'requiresLogin', 'requiresLogin', 'bool'),
+    /* @__PURE__ */ describeField(2, 'clients', 'clients', 'clients', 'string'),
+    /* @__PURE__ */ describeField(3, 'peers', 'peers', 'peers', 'string'),
+    /* @__PURE__ */ describeField(4, 'expires_in_ms', 'expiresInMs', 'expiresInMs', 'int64', {
+      oneof: '_expires_in_ms',
+    }),
+    /* @__PURE__ */ describeField(5, 'encrypts_backups', 'encryptsBackups', 'encryptsBackups', 'bool', {
+      oneof: '_encrypts_backups',
+    }),
+    /* @__PURE__ */ describeField(6, 'unchecked', 'unchecked', 'unchecked', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'exposed', 'exposed', 'exposed', 'uint64'),
+  ],
+  create(init?: Partial<ClusterSecurity>): ClusterSecurity {
+    return {
+      requiresLogin: init?.requiresLogin ?? false,
+      clients: init?.clients ?? '',
+      peers: init?.peers ?? '',
+      expiresInMs: init?.expiresInMs,
+      encryptsBackups: init?.encryptsBackups,
+      unchecked: init?.unchecked ?? 0,
+      exposed: init?.exposed ?? 0,
+    };
+  },
+  sizeOf: sizeClusterSecurity,
+  encode(m: ClusterSecurity): Uint8Array {
+    const w = beginMessage(sizeClusterSecurity(m));
+    writeClusterSecurity(m, w);
+    return w.take();
+  },
+  write: writeClusterSecurity,
+  encodeInto(m: ClusterSecurity, w: WireWriter): void {
+    w.reserve(sizeClusterSecurity(m));
+    writeClusterSecurity(m, w);
+  },
+  decode(bytes: Uint8Array): ClusterSecurity {
+    const r = new WireReader(bytes);
+    return readClusterSecurity(r, r.end);
   },
 };
 
@@ -5124,6 +5286,8 @@ export interface StandbyReport {
   keptFolders?: string | undefined;
   /** the size of those folders */
   keptBytes?: number | undefined;
+  /** a MachineSecurity */
+  hostReport?: Uint8Array | undefined;
 }
 
 export function sizeStandbyReport(m: StandbyReport): number {
@@ -5144,6 +5308,7 @@ export function sizeStandbyReport(m: StandbyReport): number {
   if (m.moreProofs !== undefined) n += 1 + sizeOfLength(m.moreProofs.length);
   if (m.keptFolders !== undefined) n += 2 + sizeOfString(m.keptFolders);
   if (m.keptBytes !== undefined) n += 2 + sizeOfUint64(m.keptBytes);
+  if (m.hostReport !== undefined) n += 2 + sizeOfLength(m.hostReport.length);
   return n;
 }
 
@@ -5212,6 +5377,10 @@ export function writeStandbyReport(m: StandbyReport, w: WireWriter): void {
     w.varint32(136);
     w.uint64(m.keptBytes);
   }
+  if (m.hostReport !== undefined) {
+    w.varint32(322);
+    w.bytes(m.hostReport);
+  }
 }
 
 export function readStandbyReport(r: WireReader, end: number): StandbyReport {
@@ -5231,6 +5400,7 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
   let moreProofs: Uint8Array | undefined = undefined;
   let keptFolders: string | undefined = undefined;
   let keptBytes: number | undefined = undefined;
+  let hostReport: Uint8Array | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -5283,6 +5453,9 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
       case 136:
         keptBytes = r.uint64(end);
         break;
+      case 322:
+        hostReport = r.bytes(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyReport', StandbyReport.fields);
     }
@@ -5305,6 +5478,7 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
     moreProofs,
     keptFolders,
     keptBytes,
+    hostReport,
   };
 }
 
@@ -5329,6 +5503,7 @@ export const StandbyReport: MessageType<StandbyReport> = {
       oneof: '_kept_folders',
     }),
     /* @__PURE__ */ describeField(17, 'kept_bytes', 'keptBytes', 'keptBytes', 'uint64', { oneof: '_kept_bytes' }),
+    /* @__PURE__ */ describeField(40, 'host_report', 'hostReport', 'hostReport', 'bytes', { oneof: '_host_report' }),
   ],
   create(init?: Partial<StandbyReport>): StandbyReport {
     return {
@@ -5348,6 +5523,7 @@ export const StandbyReport: MessageType<StandbyReport> = {
       moreProofs: init?.moreProofs,
       keptFolders: init?.keptFolders,
       keptBytes: init?.keptBytes,
+      hostReport: init?.hostReport,
     };
   },
   sizeOf: sizeStandbyReport,
@@ -11306,6 +11482,8 @@ export interface InspectResponse {
   dials: InspectedDial[];
   /** the voters to which this member has no stream */
   unconnected: number[];
+  /** absent from earlier releases, and from standbys, which report it themselves */
+  security?: MachineSecurity | undefined;
 }
 
 export function sizeInspectResponse(m: InspectResponse): number {
@@ -11313,6 +11491,7 @@ export function sizeInspectResponse(m: InspectResponse): number {
   if (m.profile !== undefined) n += 1 + sizeOfLength(sizeInspectedProfile(m.profile));
   for (const item of m.dials) n += 1 + sizeOfLength(sizeInspectedDial(item));
   for (const item of m.unconnected) n += 1 + sizeOfUint64(item);
+  if (m.security !== undefined) n += 2 + sizeOfLength(sizeMachineSecurity(m.security));
   return n;
 }
 
@@ -11331,12 +11510,18 @@ export function writeInspectResponse(m: InspectResponse, w: WireWriter): void {
     w.byte(24);
     w.uint64(item);
   }
+  if (m.security !== undefined) {
+    w.varint32(322);
+    w.varint32(sizeMachineSecurity(m.security));
+    writeMachineSecurity(m.security, w);
+  }
 }
 
 export function readInspectResponse(r: WireReader, end: number): InspectResponse {
   let profile: InspectedProfile | undefined = undefined;
   const dials: InspectedDial[] = [];
   const unconnected: number[] = [];
+  let security: MachineSecurity | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -11350,12 +11535,15 @@ export function readInspectResponse(r: WireReader, end: number): InspectResponse
       case 24:
         unconnected.push(r.uint64(end));
         break;
+      case 322:
+        security = readMachineSecurity(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.InspectResponse', InspectResponse.fields);
     }
   }
 
-  return { profile, dials, unconnected };
+  return { profile, dials, unconnected, security };
 }
 
 export const InspectResponse: MessageType<InspectResponse> = {
@@ -11369,9 +11557,18 @@ export const InspectResponse: MessageType<InspectResponse> = {
       messageType: () => InspectedDial,
     }),
     /* @__PURE__ */ describeField(3, 'unconnected', 'unconnected', 'unconnected', 'uint64', { repeated: true }),
+    /* @__PURE__ */ describeField(40, 'security', 'security', 'security', 'message', {
+      oneof: '_security',
+      messageType: () => MachineSecurity,
+    }),
   ],
   create(init?: Partial<InspectResponse>): InspectResponse {
-    return { profile: init?.profile, dials: init?.dials ?? [], unconnected: init?.unconnected ?? [] };
+    return {
+      profile: init?.profile,
+      dials: init?.dials ?? [],
+      unconnected: init?.unconnected ?? [],
+      security: init?.security,
+    };
   },
   sizeOf: sizeInspectResponse,
   encode(m: InspectResponse): Uint8Array {
@@ -11477,6 +11674,8 @@ export interface InspectedProfile {
   issuesTokens: boolean;
   certificateFault: string;
   compacts?: boolean | undefined;
+  hasPlainPeerPort?: boolean | undefined;
+  hasExpiredCertificate?: boolean | undefined;
 }
 
 export function sizeInspectedProfile(m: InspectedProfile): number {
@@ -11495,6 +11694,8 @@ export function sizeInspectedProfile(m: InspectedProfile): number {
   if (m.issuesTokens) n += 2;
   if (m.certificateFault !== '') n += 1 + sizeOfString(m.certificateFault);
   if (m.compacts !== undefined) n += 2;
+  if (m.hasPlainPeerPort !== undefined) n += 3;
+  if (m.hasExpiredCertificate !== undefined) n += 3;
   return n;
 }
 
@@ -11555,6 +11756,14 @@ export function writeInspectedProfile(m: InspectedProfile, w: WireWriter): void 
     w.byte(112);
     w.bool(m.compacts);
   }
+  if (m.hasPlainPeerPort !== undefined) {
+    w.varint32(320);
+    w.bool(m.hasPlainPeerPort);
+  }
+  if (m.hasExpiredCertificate !== undefined) {
+    w.varint32(328);
+    w.bool(m.hasExpiredCertificate);
+  }
 }
 
 export function readInspectedProfile(r: WireReader, end: number): InspectedProfile {
@@ -11572,6 +11781,8 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
   let issuesTokens: boolean = false;
   let certificateFault: string = '';
   let compacts: boolean | undefined = undefined;
+  let hasPlainPeerPort: boolean | undefined = undefined;
+  let hasExpiredCertificate: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -11618,6 +11829,12 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
       case 112:
         compacts = r.bool(end);
         break;
+      case 320:
+        hasPlainPeerPort = r.bool(end);
+        break;
+      case 328:
+        hasExpiredCertificate = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.InspectedProfile', InspectedProfile.fields);
     }
@@ -11638,6 +11855,8 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
     issuesTokens,
     certificateFault,
     compacts,
+    hasPlainPeerPort,
+    hasExpiredCertificate,
   };
 }
 
@@ -11664,6 +11883,17 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
     /* @__PURE__ */ describeField(12, 'issues_tokens', 'issuesTokens', 'issuesTokens', 'bool'),
     /* @__PURE__ */ describeField(13, 'certificate_fault', 'certificateFault', 'certificateFault', 'string'),
     /* @__PURE__ */ describeField(14, 'compacts', 'compacts', 'compacts', 'bool', { oneof: '_compacts' }),
+    /* @__PURE__ */ describeField(40, 'has_plain_peer_port', 'hasPlainPeerPort', 'hasPlainPeerPort', 'bool', {
+      oneof: '_has_plain_peer_port',
+    }),
+    /* @__PURE__ */ describeField(
+      41,
+      'has_expired_certificate',
+      'hasExpiredCertificate',
+      'hasExpiredCertificate',
+      'bool',
+      { oneof: '_has_expired_certificate' },
+    ),
   ],
   create(init?: Partial<InspectedProfile>): InspectedProfile {
     return {
@@ -11681,6 +11911,8 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
       issuesTokens: init?.issuesTokens ?? false,
       certificateFault: init?.certificateFault ?? '',
       compacts: init?.compacts,
+      hasPlainPeerPort: init?.hasPlainPeerPort,
+      hasExpiredCertificate: init?.hasExpiredCertificate,
     };
   },
   sizeOf: sizeInspectedProfile,
@@ -11697,5 +11929,463 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
   decode(bytes: Uint8Array): InspectedProfile {
     const r = new WireReader(bytes);
     return readInspectedProfile(r, r.end);
+  },
+};
+
+/** Whom a machine admits, and when its certificates expire. It contains no secret. */
+export interface MachineSecurity {
+  clients: PortSecurity | undefined;
+  peers: PortSecurity | undefined;
+  certificates: CertificateExpiry[];
+  /** the common name of a client's certificate is its user */
+  certificateLogin: boolean;
+  /** identifies the key that verifies JWTs; empty for simple tokens */
+  tokenKey: string;
+  hasSecret: boolean;
+  /** absent if it has no backup URL */
+  encryptsBackups?: boolean | undefined;
+}
+
+export function sizeMachineSecurity(m: MachineSecurity): number {
+  let n = 0;
+  if (m.clients !== undefined) n += 1 + sizeOfLength(sizePortSecurity(m.clients));
+  if (m.peers !== undefined) n += 1 + sizeOfLength(sizePortSecurity(m.peers));
+  for (const item of m.certificates) n += 1 + sizeOfLength(sizeCertificateExpiry(item));
+  if (m.certificateLogin) n += 2;
+  if (m.tokenKey !== '') n += 1 + sizeOfString(m.tokenKey);
+  if (m.hasSecret) n += 2;
+  if (m.encryptsBackups !== undefined) n += 2;
+  return n;
+}
+
+export function writeMachineSecurity(m: MachineSecurity, w: WireWriter): void {
+  if (m.clients !== undefined) {
+    w.byte(10);
+    w.varint32(sizePortSecurity(m.clients));
+    writePortSecurity(m.clients, w);
+  }
+  if (m.peers !== undefined) {
+    w.byte(18);
+    w.varint32(sizePortSecurity(m.peers));
+    writePortSecurity(m.peers, w);
+  }
+  for (const item of m.certificates) {
+    w.byte(26);
+    w.varint32(sizeCertificateExpiry(item));
+    writeCertificateExpiry(item, w);
+  }
+  if (m.certificateLogin) {
+    w.byte(32);
+    w.bool(m.certificateLogin);
+  }
+  if (m.tokenKey !== '') {
+    w.byte(42);
+    w.string(m.tokenKey);
+  }
+  if (m.hasSecret) {
+    w.byte(48);
+    w.bool(m.hasSecret);
+  }
+  if (m.encryptsBackups !== undefined) {
+    w.byte(56);
+    w.bool(m.encryptsBackups);
+  }
+}
+
+export function readMachineSecurity(r: WireReader, end: number): MachineSecurity {
+  let clients: PortSecurity | undefined = undefined;
+  let peers: PortSecurity | undefined = undefined;
+  const certificates: CertificateExpiry[] = [];
+  let certificateLogin: boolean = false;
+  let tokenKey: string = '';
+  let hasSecret: boolean = false;
+  let encryptsBackups: boolean | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        clients = readPortSecurity(r, r.nested(end));
+        break;
+      case 18:
+        peers = readPortSecurity(r, r.nested(end));
+        break;
+      case 26:
+        certificates.push(readCertificateExpiry(r, r.nested(end)));
+        break;
+      case 32:
+        certificateLogin = r.bool(end);
+        break;
+      case 42:
+        tokenKey = r.string(end);
+        break;
+      case 48:
+        hasSecret = r.bool(end);
+        break;
+      case 56:
+        encryptsBackups = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MachineSecurity', MachineSecurity.fields);
+    }
+  }
+
+  return { clients, peers, certificates, certificateLogin, tokenKey, hasSecret, encryptsBackups };
+}
+
+export const MachineSecurity: MessageType<MachineSecurity> = {
+  typeName: 'understudy.v1.MachineSecurity',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'clients', 'clients', 'clients', 'message', { messageType: () => PortSecurity }),
+    /* @__PURE__ */ describeField(2, 'peers', 'peers', 'peers', 'message', { messageType: () => PortSecurity }),
+    /* @__PURE__ */ describeField(3, 'certificates', 'certificates', 'certificates', 'message', {
+      repeated: true,
+      messageType: () => CertificateExpiry,
+    }),
+    /* @__PURE__ */ describeField(4, 'certificate_login', 'certificateLogin', 'certificateLogin', 'bool'),
+    /* @__PURE__ */ describeField(5, 'token_key', 'tokenKey', 'tokenKey', 'string'),
+    /* @__PURE__ */ describeField(6, 'has_secret', 'hasSecret', 'hasSecret', 'bool'),
+    /* @__PURE__ */ describeField(7, 'encrypts_backups', 'encryptsBackups', 'encryptsBackups', 'bool', {
+      oneof: '_encrypts_backups',
+    }),
+  ],
+  create(init?: Partial<MachineSecurity>): MachineSecurity {
+    return {
+      clients: init?.clients,
+      peers: init?.peers,
+      certificates: init?.certificates ?? [],
+      certificateLogin: init?.certificateLogin ?? false,
+      tokenKey: init?.tokenKey ?? '',
+      hasSecret: init?.hasSecret ?? false,
+      encryptsBackups: init?.encryptsBackups,
+    };
+  },
+  sizeOf: sizeMachineSecurity,
+  encode(m: MachineSecurity): Uint8Array {
+    const w = beginMessage(sizeMachineSecurity(m));
+    writeMachineSecurity(m, w);
+    return w.take();
+  },
+  write: writeMachineSecurity,
+  encodeInto(m: MachineSecurity, w: WireWriter): void {
+    w.reserve(sizeMachineSecurity(m));
+    writeMachineSecurity(m, w);
+  },
+  decode(bytes: Uint8Array): MachineSecurity {
+    const r = new WireReader(bytes);
+    return readMachineSecurity(r, r.end);
+  },
+};
+
+export interface PortSecurity {
+  /** where it listens without TLS */
+  plainUrls: string[];
+  /** it listens with TLS somewhere; the following fields describe that */
+  hasTls: boolean;
+  /** digests of the trusted CAs' keys; empty: callers need no certificate */
+  caKeys: string[];
+  /** digests of their names, in the same order */
+  caSubjects: string[];
+  /** digests of their issuers' names, in the same order */
+  caIssuers: string[];
+  allowedCns: string[];
+  allowedHosts: string[];
+  /** the common name and the hosts of its own certificate */
+  ownNames: string[];
+  /** the number of revoked certificates */
+  revoked: number;
+  revokedDigest: string;
+  requiresTls13: boolean;
+  /** empty: the defaults */
+  ciphers: string[];
+}
+
+export function sizePortSecurity(m: PortSecurity): number {
+  let n = 0;
+  for (const item of m.plainUrls) n += 1 + sizeOfString(item);
+  if (m.hasTls) n += 2;
+  for (const item of m.caKeys) n += 1 + sizeOfString(item);
+  for (const item of m.caSubjects) n += 1 + sizeOfString(item);
+  for (const item of m.caIssuers) n += 1 + sizeOfString(item);
+  for (const item of m.allowedCns) n += 1 + sizeOfString(item);
+  for (const item of m.allowedHosts) n += 1 + sizeOfString(item);
+  for (const item of m.ownNames) n += 1 + sizeOfString(item);
+  if (m.revoked !== 0) n += 1 + sizeOfUint64(m.revoked);
+  if (m.revokedDigest !== '') n += 1 + sizeOfString(m.revokedDigest);
+  if (m.requiresTls13) n += 2;
+  for (const item of m.ciphers) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writePortSecurity(m: PortSecurity, w: WireWriter): void {
+  for (const item of m.plainUrls) {
+    w.byte(10);
+    w.string(item);
+  }
+  if (m.hasTls) {
+    w.byte(16);
+    w.bool(m.hasTls);
+  }
+  for (const item of m.caKeys) {
+    w.byte(26);
+    w.string(item);
+  }
+  for (const item of m.caSubjects) {
+    w.byte(34);
+    w.string(item);
+  }
+  for (const item of m.caIssuers) {
+    w.byte(42);
+    w.string(item);
+  }
+  for (const item of m.allowedCns) {
+    w.byte(50);
+    w.string(item);
+  }
+  for (const item of m.allowedHosts) {
+    w.byte(58);
+    w.string(item);
+  }
+  for (const item of m.ownNames) {
+    w.byte(66);
+    w.string(item);
+  }
+  if (m.revoked !== 0) {
+    w.byte(72);
+    w.uint64(m.revoked);
+  }
+  if (m.revokedDigest !== '') {
+    w.byte(82);
+    w.string(m.revokedDigest);
+  }
+  if (m.requiresTls13) {
+    w.byte(88);
+    w.bool(m.requiresTls13);
+  }
+  for (const item of m.ciphers) {
+    w.byte(98);
+    w.string(item);
+  }
+}
+
+export function readPortSecurity(r: WireReader, end: number): PortSecurity {
+  const plainUrls: string[] = [];
+  let hasTls: boolean = false;
+  const caKeys: string[] = [];
+  const caSubjects: string[] = [];
+  const caIssuers: string[] = [];
+  const allowedCns: string[] = [];
+  const allowedHosts: string[] = [];
+  const ownNames: string[] = [];
+  let revoked: number = 0;
+  let revokedDigest: string = '';
+  let requiresTls13: boolean = false;
+  const ciphers: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        plainUrls.push(r.string(end));
+        break;
+      case 16:
+        hasTls = r.bool(end);
+        break;
+      case 26:
+        caKeys.push(r.string(end));
+        break;
+      case 34:
+        caSubjects.push(r.string(end));
+        break;
+      case 42:
+        caIssuers.push(r.string(end));
+        break;
+      case 50:
+        allowedCns.push(r.string(end));
+        break;
+      case 58:
+        allowedHosts.push(r.string(end));
+        break;
+      case 66:
+        ownNames.push(r.string(end));
+        break;
+      case 72:
+        revoked = r.uint64(end);
+        break;
+      case 82:
+        revokedDigest = r.string(end);
+        break;
+      case 88:
+        requiresTls13 = r.bool(end);
+        break;
+      case 98:
+        ciphers.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.PortSecurity', PortSecurity.fields);
+    }
+  }
+
+  return {
+    plainUrls,
+    hasTls,
+    caKeys,
+    caSubjects,
+    caIssuers,
+    allowedCns,
+    allowedHosts,
+    ownNames,
+    revoked,
+    revokedDigest,
+    requiresTls13,
+    ciphers,
+  };
+}
+
+export const PortSecurity: MessageType<PortSecurity> = {
+  typeName: 'understudy.v1.PortSecurity',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'plain_urls', 'plainUrls', 'plainUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'has_tls', 'hasTls', 'hasTls', 'bool'),
+    /* @__PURE__ */ describeField(3, 'ca_keys', 'caKeys', 'caKeys', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'ca_subjects', 'caSubjects', 'caSubjects', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'ca_issuers', 'caIssuers', 'caIssuers', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(6, 'allowed_cns', 'allowedCns', 'allowedCns', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(7, 'allowed_hosts', 'allowedHosts', 'allowedHosts', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(8, 'own_names', 'ownNames', 'ownNames', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'revoked', 'revoked', 'revoked', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'revoked_digest', 'revokedDigest', 'revokedDigest', 'string'),
+    /* @__PURE__ */ describeField(11, 'requires_tls13', 'requiresTls13', 'requiresTls13', 'bool'),
+    /* @__PURE__ */ describeField(12, 'ciphers', 'ciphers', 'ciphers', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<PortSecurity>): PortSecurity {
+    return {
+      plainUrls: init?.plainUrls ?? [],
+      hasTls: init?.hasTls ?? false,
+      caKeys: init?.caKeys ?? [],
+      caSubjects: init?.caSubjects ?? [],
+      caIssuers: init?.caIssuers ?? [],
+      allowedCns: init?.allowedCns ?? [],
+      allowedHosts: init?.allowedHosts ?? [],
+      ownNames: init?.ownNames ?? [],
+      revoked: init?.revoked ?? 0,
+      revokedDigest: init?.revokedDigest ?? '',
+      requiresTls13: init?.requiresTls13 ?? false,
+      ciphers: init?.ciphers ?? [],
+    };
+  },
+  sizeOf: sizePortSecurity,
+  encode(m: PortSecurity): Uint8Array {
+    const w = beginMessage(sizePortSecurity(m));
+    writePortSecurity(m, w);
+    return w.take();
+  },
+  write: writePortSecurity,
+  encodeInto(m: PortSecurity, w: WireWriter): void {
+    w.reserve(sizePortSecurity(m));
+    writePortSecurity(m, w);
+  },
+  decode(bytes: Uint8Array): PortSecurity {
+    const r = new WireReader(bytes);
+    return readPortSecurity(r, r.end);
+  },
+};
+
+export interface CertificateExpiry {
+  flag: string;
+  isCa: boolean;
+  /** since 1970 */
+  expiresMs: number;
+  /** valid, due or expired, by the machine's own clock */
+  state: string;
+}
+
+export function sizeCertificateExpiry(m: CertificateExpiry): number {
+  let n = 0;
+  if (m.flag !== '') n += 1 + sizeOfString(m.flag);
+  if (m.isCa) n += 2;
+  if (m.expiresMs !== 0) n += 1 + sizeOfInt64(m.expiresMs);
+  if (m.state !== '') n += 1 + sizeOfString(m.state);
+  return n;
+}
+
+export function writeCertificateExpiry(m: CertificateExpiry, w: WireWriter): void {
+  if (m.flag !== '') {
+    w.byte(10);
+    w.string(m.flag);
+  }
+  if (m.isCa) {
+    w.byte(16);
+    w.bool(m.isCa);
+  }
+  if (m.expiresMs !== 0) {
+    w.byte(24);
+    w.int64(m.expiresMs);
+  }
+  if (m.state !== '') {
+    w.byte(34);
+    w.string(m.state);
+  }
+}
+
+export function readCertificateExpiry(r: WireReader, end: number): CertificateExpiry {
+  let flag: string = '';
+  let isCa: boolean = false;
+  let expiresMs: number = 0;
+  let state: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        flag = r.string(end);
+        break;
+      case 16:
+        isCa = r.bool(end);
+        break;
+      case 24:
+        expiresMs = r.int64(end);
+        break;
+      case 34:
+        state = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.CertificateExpiry', CertificateExpiry.fields);
+    }
+  }
+
+  return { flag, isCa, expiresMs, state };
+}
+
+export const CertificateExpiry: MessageType<CertificateExpiry> = {
+  typeName: 'understudy.v1.CertificateExpiry',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'flag', 'flag', 'flag', 'string'),
+    /* @__PURE__ */ describeField(2, 'is_ca', 'isCa', 'isCa', 'bool'),
+    /* @__PURE__ */ describeField(3, 'expires_ms', 'expiresMs', 'expiresMs', 'int64'),
+    /* @__PURE__ */ describeField(4, 'state', 'state', 'state', 'string'),
+  ],
+  create(init?: Partial<CertificateExpiry>): CertificateExpiry {
+    return {
+      flag: init?.flag ?? '',
+      isCa: init?.isCa ?? false,
+      expiresMs: init?.expiresMs ?? 0,
+      state: init?.state ?? '',
+    };
+  },
+  sizeOf: sizeCertificateExpiry,
+  encode(m: CertificateExpiry): Uint8Array {
+    const w = beginMessage(sizeCertificateExpiry(m));
+    writeCertificateExpiry(m, w);
+    return w.take();
+  },
+  write: writeCertificateExpiry,
+  encodeInto(m: CertificateExpiry, w: WireWriter): void {
+    w.reserve(sizeCertificateExpiry(m));
+    writeCertificateExpiry(m, w);
+  },
+  decode(bytes: Uint8Array): CertificateExpiry {
+    const r = new WireReader(bytes);
+    return readCertificateExpiry(r, r.end);
   },
 };

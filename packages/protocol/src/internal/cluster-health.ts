@@ -90,6 +90,10 @@ function completedFailovers({ members }: ClusterStatusResponse, worst: ClusterPr
     .join('; ');
 }
 
+export function hasExpiredCertificate(problems: ClusterState['problems'], id: number): boolean {
+  return problems?.items.some(({ code, memberId }) => code === 'certificate-expired' && memberId === id) === true;
+}
+
 /** Problems of one kind that have the same remedy. */
 export type ProblemGroup = [ClusterProblem, ...ClusterProblem[]];
 

@@ -5,6 +5,7 @@ export { binaryBytes, parseSize, quotaUsage } from './byte-sizes.js';
 export {
   type ClusterHealth,
   clusterHealth,
+  hasExpiredCertificate,
   type ProblemGroup,
   problemGroups,
   reportedProblems,
@@ -34,4 +35,5 @@ export {
   runTask,
   type Task,
 } from './scheduler.js';
+export { securityLine } from './security-line.js';
 export { whyUnexpanded } from './unexpanded-path.js';

@@ -1,4 +1,5 @@
 // The status of a cluster whose leader answers.
+
 import type { ClusterPicture } from '@understudy/client';
 import { memberArgument } from '@understudy/membership/internal';
 import {
@@ -9,6 +10,7 @@ import {
   type PlanHold,
   type StandbyEntry,
 } from '@understudy/protocol';
+import { securityLine } from '@understudy/protocol/internal';
 import { addressProblems } from '../../member-urls.js';
 import { backupLines } from '../backup-status.js';
 import { hexId } from '../byte-text.js';
@@ -87,6 +89,7 @@ function summary(status: ClusterStatusResponse): string[] {
       ? ['The links between the voters are unverified.']
       : []),
     ...zoneLines(status),
+    ...(status.security ? [securityLine(status.security)] : []),
   ];
 }
 

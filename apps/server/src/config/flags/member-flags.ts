@@ -27,7 +27,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       kind: 'urls',
       value: 'urls',
       indirect: true,
-      help: `where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH and unixs://PATH: a unix socket (default: http://localhost:${CLIENT_PORT})`,
+      help: `where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH and unixs://PATH: a unix socket (default: http://localhost:${CLIENT_PORT}; with --join, this machine's address, and https if it has a certificate)`,
     },
     {
       name: 'listen-client-http-urls',
@@ -48,7 +48,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       kind: 'urls',
       value: 'urls',
       indirect: true,
-      help: `where to listen for other members (default: at --initial-advertise-peer-urls, or else http://localhost:${PEER_PORT})`,
+      help: `where to listen for other members (default: at --initial-advertise-peer-urls, or else like the default of --listen-client-urls, with port ${PEER_PORT})`,
     },
     {
       name: 'initial-advertise-peer-urls',

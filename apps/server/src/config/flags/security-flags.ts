@@ -150,10 +150,10 @@ export const SECURITY_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'years',
       range: [1, 100],
-      default: 1,
+      default: 100,
       lenient: {},
       indirect: true,
-      help: 'validity period of self-signed certificates; an expired one is regenerated at the next start',
+      help: 'validity period of self-signed certificates; the server replaces one in its last hour',
     },
     {
       name: 'tls-min-version',

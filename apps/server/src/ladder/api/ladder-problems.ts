@@ -16,6 +16,7 @@ import { keptDataProblem, localProblems, quotaProblems } from '../../member/heal
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
 import { describeStandbys, unreachableStandbys } from '../standby-outages.js';
+import { clusterSecurity } from './cluster-security.js';
 import { approvalProblems } from './standbys.js';
 
 /** The local problems of this member and, if it leads, those of the cluster. */
@@ -35,6 +36,7 @@ export function visibleProblems(
   const problems = rankProblems([
     ...absent,
     ...[...local, ...memberProblems(view, member.state)].filter((problem) => !isExplained(problem)),
+    ...clusterSecurity({ member, inspector: executor.inspector, registrar }, view).problems,
     ...quotaProblems(member),
     ...redundancyProblems(view, policy.policy),
     ...sizeProblems(view, policy.policy),

@@ -32,6 +32,7 @@ import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
+import { clusterSecurity } from './cluster-security.js';
 import { canonicalPeerUrls, provisionalName, STATUS_BY_REASON } from './cluster-service.js';
 import {
   type AddLadderMethod,
@@ -124,6 +125,10 @@ class LadderAnswers {
       decisions: executor.decisions.list().map(decisionMessage),
       standbys: view.standbys.length,
       problems: { items: visibleProblems(this.#member, this.#ladder, this.#registrar) },
+      security: clusterSecurity(
+        { member: this.#member, inspector: executor.inspector, registrar: this.#registrar },
+        view,
+      ).summary,
       pausedActions: prevented && { items: prevented.map((action) => actionMessage(action, view)) },
     };
   }

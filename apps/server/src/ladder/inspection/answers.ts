@@ -2,19 +2,21 @@
  * How a member and a standby answer an inspection. They dial only machines that they know as part of their cluster, so
  * a caller cannot aim them at an address.
  */
-import { createHash } from 'node:crypto';
+
 import { DiskProbe, unconnectedVoters } from '@understudy/cluster/internal/machine';
 import { type ClusterReport, formatId, parseId } from '@understudy/cluster/internal/tables';
 import type { Memory } from '@understudy/mvcc';
-import type { InspectedProfile, InspectRequest, InspectResponse } from '@understudy/protocol';
+import type { InspectedProfile, InspectRequest, InspectResponse, MachineSecurity } from '@understudy/protocol';
 import type { ClientPort } from '@understudy/rpc-server';
 import { withTimeout } from '@understudy/waiting';
-import { checkedKeys } from '../../auth/jwt-keys.js';
+import { tokenSchemeOf } from '../../auth/jwt-keys.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
 import type { Member } from '../../member/member.js';
 import type { OpenMember } from '../../member/open/open-member.js';
+import { listensLocally } from '../../net/address-kinds.js';
 import type { PeerPort } from '../../peers/peer-port.js';
+import { ownSecurity } from '../../security/own-security.js';
 import { certificateFault } from './certificate-fault.js';
 import { probe, type Target } from './dial-probe.js';
 import { timingOf } from './timing.js';
@@ -22,12 +24,10 @@ import { timingOf } from './timing.js';
 export type Answer = (request: InspectRequest) => Promise<InspectResponse>;
 
 export interface Ports {
-  readonly peerPort: Pick<PeerPort, 'dial'>;
+  readonly peerPort: Pick<PeerPort, 'dial' | 'certificates'>;
   readonly clientPort: Pick<ClientPort, 'certificates'>;
 }
 
-/** Enough to tell two keys apart, and too little to help in guessing one. */
-const FINGERPRINT_DIGITS = 4;
 /** A member whose disk hangs still reports its links. */
 const FREE_BYTES_WAIT_MS = 200;
 
@@ -35,6 +35,7 @@ export function memberAnswer(member: Member, opened: OpenMember, { peerPort, cli
   const { state, config } = member;
   const { disk, folder } = opened.files;
   const fixed = fixedProfile(config, member.memory.own);
+  const describe = ownSecurity(config, { peerPort, clientPort });
   const clusterId = formatId(member.clusterId);
   const measure = oneAtATime(async () => disk.freeBytes?.(folder).catch(() => undefined));
   const targetOf = (id: number): Target[] => {
@@ -48,16 +49,18 @@ export function memberAnswer(member: Member, opened: OpenMember, { peerPort, cli
     );
     const free = await withTimeout(measure(), FREE_BYTES_WAIT_MS);
     const diskBytes = sizeOrNone(free === undefined ? free : free + state.mvcc.stats().bytes);
+    const security = describe();
     // A member that cannot write reports that as its fault.
     return {
       profile: {
         ...fixed,
         diskBytes,
         canWrite: true,
-        certificateFault: certificateFault(clientPort.certificates, config.advertiseClientUrls),
+        ...tlsProfile(config, clientPort, security),
       },
       dials,
       unconnected: unconnectedVoters(opened),
+      security,
     };
   };
 }
@@ -70,6 +73,7 @@ export function standbyAnswer(
   const { disk, memoryLimit } = environment;
   const { dialMs } = timingOf(config);
   const fixed = fixedProfile(config, memoryLimit);
+  const describe = ownSecurity(config, { peerPort, clientPort });
   const checkDisk = oneAtATime(async () => {
     const write = new DiskProbe(disk, config.dataDir);
     await write.run(true);
@@ -90,7 +94,7 @@ export function standbyAnswer(
       profile: {
         ...fixed,
         ...storage,
-        certificateFault: certificateFault(clientPort.certificates, config.advertiseClientUrls),
+        ...tlsProfile(config, clientPort, describe()),
       },
       dials,
       unconnected: [],
@@ -101,7 +105,7 @@ export function standbyAnswer(
 function fixedProfile(
   config: Config,
   memory: Memory | undefined,
-): Omit<InspectedProfile, 'diskBytes' | 'canWrite' | 'certificateFault'> {
+): Omit<InspectedProfile, 'diskBytes' | 'canWrite' | keyof ReturnType<typeof tlsProfile>> {
   return {
     heapBytes: sizeOrNone(memory?.heapBytes),
     totalBytes: sizeOrNone(memory?.totalBytes),
@@ -111,9 +115,21 @@ function fixedProfile(
     compacts: compacts(config),
     heartbeatIntervalMs: Math.ceil(config.heartbeatIntervalMs),
     electionTimeoutMs: Math.ceil(config.electionTimeoutMs),
-    tokenScheme: tokenSchemeOf(config),
+    tokenScheme: config.jwt === null ? 'simple' : tokenSchemeOf(config.jwt),
     issuesTokens: config.jwt === null || config.jwt.privateKey !== null || config.jwt.method.startsWith('HS'),
-    requiresClientCertificates: Boolean(config.clientTls?.trustedCaFile),
+  };
+}
+
+function tlsProfile(
+  config: Config,
+  clientPort: Ports['clientPort'],
+  { clients, peers, certificates }: MachineSecurity,
+) {
+  return {
+    requiresClientCertificates: Boolean(config.clientTls?.trustedCaFile && clients?.plainUrls.every(listensLocally)),
+    certificateFault: certificateFault(clientPort.certificates, config.advertiseClientUrls),
+    hasPlainPeerPort: peers?.plainUrls.length !== 0,
+    hasExpiredCertificate: certificates.some(({ state }) => state === 'expired'),
   };
 }
 
@@ -121,17 +137,6 @@ function compacts({ autoCompaction, statefulSet }: Config): boolean | undefined 
   if (autoCompaction.mode !== 'off') return true;
   // A pod learns whether the default of its StatefulSet applies only when it becomes a member.
   return statefulSet?.storageDefaults?.autoCompaction === undefined ? false : undefined;
-}
-
-function tokenSchemeOf({ jwt }: Config): string {
-  if (jwt === null) return 'simple';
-  try {
-    const fingerprint = createHash('sha256').update(checkedKeys(jwt).verifying).digest('hex');
-    return `${jwt.method} ${fingerprint.slice(0, FINGERPRINT_DIGITS)}`;
-  } catch {
-    // Only a standby runs with such keys: a member refuses to start.
-    return 'invalid keys';
-  }
 }
 
 function sizeOrNone(bytes: number | undefined): number | undefined {

@@ -1,6 +1,6 @@
 /** What the leader knows of one run of one machine, and when that is due to be checked again. It has no clock. */
 import type { Inspection, MachineProfile } from '@understudy/membership';
-import type { InspectResponse } from '@understudy/protocol';
+import type { InspectResponse, MachineSecurity } from '@understudy/protocol';
 import type { ProbedLinks } from './probe-links.js';
 import type { Timing } from './timing.js';
 
@@ -9,6 +9,8 @@ const NEVER = Number.NEGATIVE_INFINITY;
 export class Findings {
   /** Its last answer. */
   report: { readonly atMs: number; readonly profile: MachineProfile; readonly unconnected: number[] } | null = null;
+  /** From its last answer; undefined for a standby, and for a member of an earlier release. */
+  security: MachineSecurity | undefined;
   /** Infinite while a question is open. */
   askedAtMs = NEVER;
   /** The last result that counts. */
@@ -23,7 +25,8 @@ export class Findings {
     return this.#failures === 1;
   }
 
-  answered({ profile, unconnected }: InspectResponse, atMs: number): void {
+  answered({ profile, unconnected, security }: InspectResponse, atMs: number): void {
+    this.security = security;
     if (profile !== undefined) this.report = { atMs, profile, unconnected };
   }
 

@@ -3,6 +3,7 @@
  * All other standbys share a fixed budget, so their number does not change the cost. Nothing is replicated: a new leader
  * checks for itself, and a machine that restarts is checked anew.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { formatId } from '@understudy/cluster/internal/tables';
 import {
@@ -14,6 +15,7 @@ import {
   type Verdict,
   verdictOf,
 } from '@understudy/membership';
+import type { MachineSecurity } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
 import { Findings } from './findings.js';
 import { probeLinks } from './probe-links.js';
@@ -81,6 +83,11 @@ export class Inspector {
     return times.every((atMs) => atMs !== undefined) ? Math.min(...times) : null;
   }
 
+  /** What this run of the member has last reported. */
+  securityOf(view: ClusterView, member: MemberView): MachineSecurity | undefined {
+    return this.#findingsOf(view, member).security;
+  }
+
   /** Has the machine checked within a round, outside the budget. */
   hurry(view: ClusterView, machine: Machine): void {
     this.#awaited.add(this.#findingsOf(view, machine));
@@ -89,7 +96,7 @@ export class Inspector {
 
   /** Starts the checks that are due. `view` is annotated. */
   advance(view: ClusterView): void {
-    const members = view.members.filter(mayVote);
+    const { members } = view;
     const working = members.filter(
       ({ answers, started, replication }) => answers && started && replication !== 'snapshot',
     );
@@ -98,7 +105,7 @@ export class Inspector {
     const voters = workingVoters(view);
     const epoch = this.#epochOf(view);
     const candidates = new Set<Machine>(nextCandidates(view));
-    const due = [...working, ...view.standbys.filter(isInspected)].flatMap((machine) => {
+    const due = [...working.filter(mayVote), ...view.standbys.filter(isInspected)].flatMap((machine) => {
       const findings = this.#findingsOf(view, machine);
       const verdict = verdictOf(view, machine);
       if (!('id' in machine)) this.#deps.onVerdict?.(machine.registrationId, verdict);
@@ -132,11 +139,14 @@ export class Inspector {
     return ('reservation' in machine && machine.reservation !== null) || this.#awaited.has(findings);
   }
 
-  /** A missing link is asked about often, so that its return is noticed soon. */
+  /** A missing link is asked about often, so that its return is noticed soon. So is a certificate in its last round. */
   #poll(view: ClusterView, member: MemberView, voters: readonly MemberView[]): void {
     const findings = this.#findingsOf(view, member);
     const lacksLink = voters.some(({ id }) => member.unconnectedIds?.includes(id));
-    const intervalMs = lacksLink ? this.#timing.retryMs : this.#timing.roundMs;
+    const isExpiring = findings.security?.certificates.some(
+      ({ state, expiresMs }) => state !== 'expired' && expiresMs - Date.now() < this.#timing.roundMs,
+    );
+    const intervalMs = lacksLink || isExpiring ? this.#timing.retryMs : this.#timing.roundMs;
     if (this.#isDue(findings.askedAtMs + intervalMs)) void this.#ask(view, member, []);
   }
 

@@ -8,6 +8,7 @@ import { binaryBytes } from '@understudy/protocol/internal';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { Member } from '../member.js';
 import { migrationProblems } from '../migration-status.js';
+import { certificateProblems } from './certificate-problems.js';
 import { DETECTORS } from './detectors.js';
 
 /** The share of the quota at which the alert UnderstudyQuotaNearlyFull fires too. */
@@ -37,6 +38,7 @@ export function ownProblems(member: Member): Problem[] {
   // A pod compares its cluster with the record of its StatefulSet, and has another way out.
   if (identity.separateClusters && member.config.statefulSet === null)
     problems.push({ ...problemOf('other-cluster', self, identity.separateClusters), remedy: member.advice.unite });
+  problems.push(...certificateProblems(self, member.findings.certificates?.() ?? []));
   const kept = member.keptData?.();
   if (kept) problems.push(keptDataProblem(self, kept));
   const attached = member.findings.problem();

@@ -3,7 +3,7 @@
 import { nameOf } from '@understudy/cluster/internal/machine';
 import { problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
 import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
-import { clusterHealth, hasSlowDisk, reportedProblems } from '@understudy/protocol/internal';
+import { clusterHealth, hasExpiredCertificate, hasSlowDisk, reportedProblems } from '@understudy/protocol/internal';
 import { problemFields } from './alarms.js';
 
 type Diagnosis = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;
@@ -37,6 +37,7 @@ function withoutLeader({ servedBy, reports, problems }: ClusterState, status: Cl
       answers: member.answers,
       logEnd: reports.find(({ id }) => id === member.id)?.logEnd,
       hasSlowDisk: hasSlowDisk(problems, member.id),
+      hasExpiredCertificate: hasExpiredCertificate(problems, member.id),
     })),
   );
   if (voters === 0) {

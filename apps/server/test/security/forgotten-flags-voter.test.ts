@@ -1,0 +1,3 @@
+import { describeForgottenFlags } from './forgotten-flags.js';
+
+describeForgottenFlags('voter');
