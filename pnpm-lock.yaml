@@ -239,6 +239,9 @@ importers:
       '@understudy/mvcc':
         specifier: workspace:*
         version: link:../../packages/mvcc
+      '@understudy/rpc-server':
+        specifier: workspace:*
+        version: link:../../packages/rpc-server
       '@understudy/store':
         specifier: workspace:*
         version: link:../../packages/store
@@ -251,6 +254,9 @@ importers:
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../../packages/wal-level
+      yaml:
+        specifier: ^2.8.0
+        version: 2.9.1
 
   apps/server:
     dependencies:

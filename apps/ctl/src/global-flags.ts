@@ -1,11 +1,13 @@
 // The flags that every command takes, and the client and printer that follow from them. For a flag that is not given,
 // the environment is read: UNDERSTUDYCTL_<FLAG>, then ETCDCTL_<FLAG>, so that a shell set up for etcdctl works
 // unchanged.
+
 import { Client, type ClientOptions, type Credentials, type TlsOptions } from '@understudy/client';
 import { parseLongDuration } from '@understudy/membership';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import { type Command, Option } from 'commander';
 import { discoverEndpoints, withScheme } from './client-endpoints.js';
+import { withClusterDir } from './cluster-dir/connection.js';
 import { badArgs, CtlError, ExitCode } from './exit-code.js';
 import { type Io, lineWriter } from './io.js';
 import { sizeFlag } from './number-argument.js';
@@ -39,6 +41,9 @@ interface RawFlags {
 
 export interface GlobalFlags {
   readonly endpoints: readonly string[];
+  /** False if `endpoints` is a default. */
+  readonly hasEndpoints: boolean;
+  readonly clusterDir: string | undefined;
   readonly writeOut: string;
   readonly hex: boolean;
   readonly dialTimeoutMs: number;
@@ -46,10 +51,19 @@ export interface GlobalFlags {
   readonly keepAliveMs: number;
   readonly debug: boolean;
   readonly discovery: { readonly domain: string; readonly service: string; readonly insecure: boolean };
-  readonly tls: { readonly cacert: string; readonly cert: string; readonly key: string; readonly insecure: boolean };
+  readonly tls: {
+    readonly cacert: string;
+    readonly cert: string;
+    readonly key: string;
+    readonly insecure: boolean;
+    /** A certificate from the CA of `clusterDir`, in place of the files. */
+    readonly issued?: Pick<TlsOptions, 'cert' | 'key'>;
+  };
   readonly user: string;
   /** Undefined if the user must type it, which happens only if there is a user name. */
   readonly password: string | undefined;
+  /** Set if the password is from this file of `clusterDir`. */
+  readonly passwordFile?: string;
   /** Empty if there is none. It counts before a user. */
   readonly token: string;
   /** The most that is read from stdin for one request. */
@@ -68,6 +82,7 @@ export function addGlobalFlags(program: Command): void {
         `host:port, URLs or unix://PATH, comma separated (default: ${DEFAULT_ENDPOINT})`,
       ).argParser(endpointList),
     )
+    .option('--cluster-dir <directory>', 'the folder from "ctl init": connect to its machines, as root')
     .option('-w, --write-out <format>', `output format: ${FORMATS.join(', ')} (default: simple)`)
     .option('--hex', 'print keys and values as hex escapes')
     .option('--dial-timeout <duration>', 'how long one connection attempt may take (default: 2s)')
@@ -120,10 +135,13 @@ export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlag
   const on = (name: string, value: boolean | undefined): boolean => {
     return value ?? fromEnvironment(env, name)?.toLowerCase() !== 'false';
   };
-  const tls = secured || !on('insecure-transport', flags.insecureTransport);
+  const clusterDir = clusterDirOf(command, env);
+  const tls = secured || clusterDir !== undefined || !on('insecure-transport', flags.insecureTransport);
   duration('keepalive-timeout', flags.keepaliveTimeout, '6s');
   return {
     endpoints: given.map((endpoint) => withScheme(endpoint, tls)),
+    hasEndpoints: (flags.endpoints ?? fromEnvironment(env, 'endpoints')) !== undefined,
+    clusterDir,
     writeOut: text('write-out', flags.writeOut, 'simple'),
     hex: flag('hex', flags.hex),
     dialTimeoutMs: duration('dial-timeout', flags.dialTimeout, '2s'),
@@ -148,8 +166,17 @@ export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlag
   };
 }
 
-/** Steps that take time: endpoints from DNS, and a password that a person types. */
-export async function prepareFlags(flags: GlobalFlags, io: Io): Promise<GlobalFlags> {
+/** The server's variable counts too, so that commands work as they are in its container. */
+export function clusterDirOf(command: Command, env: Io['env']): string | undefined {
+  const { clusterDir = env['UNDERSTUDYCTL_CLUSTER_DIR'] ?? env['UNDERSTUDY_CLUSTER_DIR'] } = command.optsWithGlobals<{
+    clusterDir?: string;
+  }>();
+  return clusterDir ? checkedPath('--cluster-dir', clusterDir) : undefined;
+}
+
+/** Steps that take time: the cluster folder, endpoints from DNS, and a password that a person types. */
+export async function prepareFlags(given: GlobalFlags, io: Io): Promise<GlobalFlags> {
+  const flags = given.clusterDir === undefined ? given : await withClusterDir(given, given.clusterDir);
   const { discovery, user, debug } = flags;
   const found = discovery.domain === '' ? [] : await discoverEndpoints(discovery, discovery.insecure);
   const password = user === '' ? undefined : (flags.password ?? (await askPassword(io, 'Password: ')));
@@ -187,7 +214,7 @@ export function fromEnvironment(env: Io['env'], flag: string): string | undefine
   return env[`UNDERSTUDYCTL_${name}`] ?? env[`ETCDCTL_${name}`];
 }
 
-function durationFlag(flag: string, text: string): number {
+export function durationFlag(flag: string, text: string): number {
   const ms = parseLongDuration(text);
   if (ms === undefined) {
     throw new CtlError(ExitCode.error, `--${flag}: ${JSON.stringify(text)} is not a duration; write 500ms, 5s or 30m`);
@@ -230,14 +257,14 @@ export function clientFor(
 
 /** The client's own certificate, and the authorities that it trusts. */
 export function proofFor(flags: GlobalFlags): { readonly tls: TlsOptions; readonly auth?: Credentials } {
-  const { cacert, cert, key, insecure } = flags.tls;
+  const { cacert, cert, key, insecure, issued } = flags.tls;
   if ((cert === '') !== (key === '')) {
     throw badArgs(`KeyFile and CertFile must both be present[key: ${key}, cert: ${cert}]`);
   }
   const tls = {
     ...fromFiles(() => ({
       ...(cacert === '' ? {} : { ca: readCertificates(cacert).map(String).join('') }),
-      ...(cert === '' ? {} : keyAndCertificate(cert, key)),
+      ...(cert === '' ? issued : keyAndCertificate(cert, key)),
     })),
     rejectUnauthorized: !insecure,
   };

@@ -8,9 +8,9 @@ import { unknownCommand } from './suggestions.js';
 /** Subheadings of the commands, in the order in which they are shown. */
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
   ' Keys:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
-  ' Cluster:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'leave', 'cluster'],
+  ' Cluster:': ['init', 'status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'leave', 'cluster'],
   ' Automation:': ['policy', 'plan', 'events', 'pause', 'resume'],
-  ' Users:': ['auth', 'user', 'role'],
+  ' Users:': ['auth', 'user', 'role', 'certificate'],
   ' Maintenance:': [
     'backup',
     'snapshot',

@@ -43,5 +43,5 @@ export function startNotes(newcomer: Newcomer, answer: MemberAddResponse): strin
     ...(hasTls([...urls('clientUrls'), ...(newcomer.clientUrls ?? [])]) ? ['--cert-file, --key-file'] : []),
   ];
   const tls = `the cluster uses TLS, so ${newcomer.name} also needs the flags for it, as the others have them: ${files.join(', ')}`;
-  return [...addressProblems(answer.members), ...(files.length > 0 ? [tls] : [])];
+  return [...addressProblems(answer.members), ...(files.length > 0 && newcomer.clusterDir === undefined ? [tls] : [])];
 }

@@ -1,4 +1,5 @@
 // The command line: all commands with their flags, and one run of it from arguments to exit code.
+
 import { Command, CommanderError } from 'commander';
 import { commandWords } from './called-command.js';
 import { addAlarmCommands } from './commands/alarm.js';
@@ -10,6 +11,7 @@ import { addDefragCommand } from './commands/defrag.js';
 import { addDowngradeCommands } from './commands/downgrade.js';
 import { addEndpointCommands } from './commands/endpoint.js';
 import { addEventsCommand } from './commands/events.js';
+import { addCertificateCommand, addInitCommand } from './commands/init.js';
 import { addKvCommands } from './commands/kv.js';
 import { addLadderCommands } from './commands/ladder.js';
 import { addLeaseCommands } from './commands/lease.js';
@@ -58,6 +60,7 @@ export function buildProgram(context: RunContext): Command {
   addTxnCommand(program, context);
   addWatchCommand(program, context);
   addLeaseCommands(program, context);
+  addInitCommand(program, context);
   addStatusCommand(program, context);
   addEventsCommand(program, context);
   addMemberCommands(program, context);
@@ -66,6 +69,7 @@ export function buildProgram(context: RunContext): Command {
   addAuthCommands(program, context);
   addUserCommands(program, context);
   addRoleCommands(program, context);
+  addCertificateCommand(program, context);
   addAlarmCommands(program, context);
   addDefragCommand(program, context);
   addScrubCommand(program, context);

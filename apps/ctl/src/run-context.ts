@@ -48,7 +48,16 @@ export async function withClient(
   try {
     await body({ flags, printer, client });
   } catch (error) {
-    if (!hasSecondClient && neverConnected(error)) throw namingEndpoints(error, flags.endpoints);
+    if (!hasSecondClient && neverConnected(error)) throw namingEndpoints(error, flags);
+    if (
+      !hasSecondClient &&
+      flags.passwordFile &&
+      error instanceof ClientError &&
+      etcdErrorName(error.message) === 'authFailed'
+    ) {
+      const advice = `root's password is no longer the one in ${flags.passwordFile}; write the current one into that file, or give --user root`;
+      throw new CtlError(exitCodeOf(error), `${error.message} (${advice})`, { cause: error });
+    }
     throw await explained(error, client, context.io);
   } finally {
     interrupted.removeEventListener('abort', interrupt);
@@ -61,8 +70,11 @@ function neverConnected(error: unknown): boolean {
   return error instanceof ClientError && error.waitedFor === 'connection';
 }
 
-function namingEndpoints(error: unknown, endpoints: readonly string[]): CtlError {
-  const advice = `check that the servers are running, and check --endpoints (now ${endpoints.join()})`;
+function namingEndpoints(error: unknown, { endpoints, hasEndpoints, clusterDir }: GlobalFlags): CtlError {
+  const advice =
+    clusterDir !== undefined && !hasEndpoints
+      ? `check that the servers are running, that ${clusterDir} is a current copy of their folder and not that of another cluster, and that its list "machines" names one of them (now ${endpoints.join()})`
+      : `check that the servers are running, and check --endpoints (now ${endpoints.join()})`;
   return new CtlError(exitCodeOf(error), `${describeError(error)}; ${advice}`, { cause: error });
 }
 

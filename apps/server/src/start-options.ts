@@ -5,9 +5,11 @@ import { ConfigError } from '@understudy/data-dir';
 import type { HttpRoute } from '@understudy/rpc-server';
 import pino from 'pino';
 import { checkOptions } from './config/check-options.js';
+import { parseCommandLine } from './config/command-line.js';
 import { type Config, resolveOptions } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
 import { findOwnHost } from './config/discovered-hosts.js';
+import { optionsOfFlags } from './config/flag-options.js';
 import { namingOptions } from './config/option-names.js';
 import type { ServerOptions } from './config/server-options.js';
 import type { Environment } from './environment.js';
@@ -43,7 +45,7 @@ export async function resolveStart(all: StartOptions): Promise<{ readonly logger
   if (routes !== undefined && !isRecord(routes)) throw invalidOption('routes', 'must be an object with paths as keys');
   const fault = replicaSet === undefined ? null : faultOfReplicaSet(replicaSet);
   if (fault !== null) throw invalidOption('replicaSet', fault);
-  const options = checkOptions(rest);
+  const options = withClusterDir(checkOptions(rest));
   const warnings: string[] = [];
   const config = resolveOptions(options, {
     terminal: process.stderr.isTTY === true,
@@ -59,6 +61,12 @@ export async function resolveStart(all: StartOptions): Promise<{ readonly logger
     for (const { code, text } of more) logger.warn({ code }, namingOptions(text));
   });
   return { logger, config };
+}
+
+function withClusterDir(options: ServerOptions): ServerOptions {
+  if (options.clusterDir === undefined) return options;
+  const parsed = parseCommandLine([`--cluster-dir=${options.clusterDir}`], {}, '');
+  return parsed.kind === 'run' ? { ...optionsOfFlags(parsed.flags), ...options } : options;
 }
 
 /** The error for an option that has no flag. */

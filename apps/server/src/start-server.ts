@@ -3,6 +3,7 @@
 import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
+import { admitToClusterDir, explainWaiting, refuseOtherData } from './bootstrap/cluster-dir-checks.js';
 import { type Config, completeConfig } from './config/config.js';
 import { withOptionNames } from './config/option-names.js';
 import type { PublicConfig } from './config/public-config.js';
@@ -58,21 +59,24 @@ export async function startServer(first: StartOptions | ServerDeps, given?: Publ
 /** If it fails, nothing is left open. */
 async function openServer(deps: ServerDeps, given: Config): Promise<ListeningServer> {
   const { logger, environment: unconfined = systemEnvironment, routes, replicaSet, generations, onMode } = deps;
-  const { statefulSet: pod, peerTls } = given;
+  const { statefulSet: pod, peerTls, clusterDir } = given;
   const environment = pod ? confineToNamespace(unconfined, pod) : unconfined;
   let ports: Ports | undefined;
   try {
     ports = new Ports({ logger, environment, routes }, given);
     // Checked before a port answers, so that no other machine takes this process for a member.
     await refuseEtcdDirectory(given.dataDir, environment.disk);
+    if (clusterDir) await refuseOtherData(given, environment.disk);
     if (pod) await refuseCopy(environment, pod, given.dataDir);
     if (pod && peerTls?.trustedCaFile) await checkCertificateName(logger, pod, peerTls.certFile);
     const config = { ...(await ports.listen()), embedded: generations && { autoRecover: generations.isAutomatic } };
+    if (clusterDir) await admitToClusterDir(config, ports.peer, environment.disk);
     const attach = async (host: AttachmentHost, discovered: Config): Promise<Attachment[]> => [
       ...(generations ? [await Generations.attach(host, discovered, generations)] : []),
       ...(pod ? [attachPod(host, discovered, pod)] : []),
     ];
     const server = await Server.start({ logger, environment, ports, replicaSet, attach, onMode }, config);
+    if (clusterDir) explainWaiting(config, ports.peer, logger, Promise.race([server.joined, server.ended]));
     return publicFace(server, new Shutdown(server, logger));
   } catch (error) {
     await ports?.close();

@@ -186,11 +186,12 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'membership',
       'mvcc',
       'protocol',
+      'rpc-server',
       'store',
       'text-files',
       'wal-level',
     ],
-    bundled: ['backup', 'data-dir', 'etcd-data', 'membership', 'mvcc', 'store', 'wal-level'],
+    bundled: ['backup', 'data-dir', 'etcd-data', 'membership', 'mvcc', 'rpc-server', 'store', 'wal-level'],
     testImports: ['server', 'testbed'],
   },
   'apps/server': {

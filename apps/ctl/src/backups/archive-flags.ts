@@ -1,7 +1,10 @@
 // The flags of the commands that read backups from their store, without a cluster.
+
 import type { Archive } from '@understudy/backup';
 import type { Command } from 'commander';
+import { readClusterDir } from '../cluster-dir/read-cluster-dir.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { clusterDirOf } from '../global-flags.js';
 import type { Io } from '../io.js';
 
 type BackupPackage = typeof import('@understudy/backup');
@@ -15,8 +18,17 @@ export function addArchiveFlags(command: Command): Command {
     .option('--backup-key-file <file>', 'the keys of encrypted backups; or UNDERSTUDYCTL_BACKUP_KEY_FILE');
 }
 
-export function backupUrlOf(command: Command, io: Io): string | undefined {
-  return command.opts<{ backupUrl?: string }>().backupUrl ?? variable(io, 'BACKUP_URL');
+export async function archiveFlagsOf(
+  command: Command,
+  io: Io,
+): Promise<Record<'backupUrl' | 'backupKeyFile', string | undefined>> {
+  const path = clusterDirOf(command, io.env);
+  const folder = path === undefined ? undefined : await readClusterDir(path);
+  const { backupUrl, backupKeyFile } = command.opts<{ backupUrl?: string; backupKeyFile?: string }>();
+  return {
+    backupUrl: backupUrl ?? (variable(io, 'BACKUP_URL') || folder?.backupUrl),
+    backupKeyFile: backupKeyFile ?? (variable(io, 'BACKUP_KEY_FILE') || folder?.backupKeyFile),
+  };
 }
 
 /** The server's own variables count too, so that the commands work as they are in its container. */
@@ -30,8 +42,7 @@ export async function withArchive<T>(
   io: Io,
   body: (archive: Archive, backups: BackupPackage) => Promise<T>,
 ): Promise<T> {
-  const backupUrl = backupUrlOf(command, io);
-  const { backupKeyFile = variable(io, 'BACKUP_KEY_FILE') } = command.opts<{ backupKeyFile?: string }>();
+  const { backupUrl, backupKeyFile } = await archiveFlagsOf(command, io);
   if (!backupUrl) throw badArgs(`backup ${command.name()} needs --backup-url, as the servers have it`);
   // Loads a state machine, which few commands need.
   const backups = await import('@understudy/backup');
@@ -46,7 +57,7 @@ export async function withArchive<T>(
   }
 }
 
-function fromFlag<T>(flag: string, read: () => T): T {
+export function fromFlag<T>(flag: string, read: () => T): T {
   try {
     return read();
   } catch (error) {

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { CtlError, ExitCode } from '../exit-code.js';
 import type { Io } from '../io.js';
 import { hexId } from '../output/byte-text.js';
-import { backupUrlOf, withArchive } from './archive-flags.js';
+import { archiveFlagsOf, withArchive } from './archive-flags.js';
 
 type Position = Pick<Survivor, 'formerClusterId' | 'revision' | 'lastIndex' | 'knownCommitted' | 'salvage'>;
 
@@ -16,7 +16,7 @@ export async function compareWithBackups(
   survivor: Position,
   raisedRevision: number,
 ): Promise<string[]> {
-  if (!backupUrlOf(command, io)) return [notChecked('if the cluster has any, give --backup-url')];
+  if (!(await archiveFlagsOf(command, io)).backupUrl) return [notChecked('if the cluster has any, give --backup-url')];
   let chains: readonly Chain[];
   try {
     ({ chains } = await withArchive(command, io, (archive, { listBackups }) => listBackups(archive, io.interrupted)));

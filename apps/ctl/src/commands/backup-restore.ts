@@ -42,7 +42,7 @@ export function addBackupRestore(group: Command, { io }: RunContext): void {
       'raise the revision by this, and mark it compacted; 0 keeps revision and history (default: to a billion or more above every backup)',
       atLeast(0, 'bump-revision'),
     );
-  addMemberFlags(command).addHelpText(
+  addMemberFlags(command, io).addHelpText(
     'after',
     '\nWithout --to-revision or --to-time, it restores the newest state: keys, leases, users, roles and the policy.\nRun it for every voter with the same flags, or for one, and let the others --join. It does not change the backups.',
   );

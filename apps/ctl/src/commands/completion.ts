@@ -5,6 +5,7 @@ import { memberArgument } from '@understudy/membership/internal';
 import { LadderService } from '@understudy/protocol';
 import { Command } from 'commander';
 import { commandWords } from '../called-command.js';
+import { withClusterDir } from '../cluster-dir/connection.js';
 import { argumentKindOf } from '../completed-arguments.js';
 import { addGlobalFlags, clientFor, resolveGlobalFlags } from '../global-flags.js';
 import { commandAt } from '../help.js';
@@ -97,7 +98,8 @@ async function namesOfCluster(command: Command, { io }: RunContext, before: read
   const typed = new Command().exitOverride().configureOutput({ writeErr: () => {} });
   addGlobalFlags(typed);
   typed.parseOptions([...before]);
-  const flags = resolveGlobalFlags(typed, io.env);
+  const given = resolveGlobalFlags(typed, io.env);
+  const flags = given.clusterDir === undefined ? given : await withClusterDir(given, given.clusterDir);
   if (flags.user !== '' && flags.password === undefined) return [];
   const client = clientFor({ ...flags, commandTimeoutMs: ASK_MS });
   try {

@@ -1,4 +1,5 @@
 // member list, add, promote, demote, replace, remove and update.
+
 import { ClientError } from '@understudy/client';
 import {
   AddedRole,
@@ -16,6 +17,7 @@ import {
 import type { Command } from 'commander';
 import { completeWith } from '../completed-arguments.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { clusterDirOf } from '../global-flags.js';
 import { lineWriter } from '../io.js';
 import { memberIdOf, memberWord } from '../member-argument.js';
 import { addressProblems, urlList } from '../member-urls.js';
@@ -106,7 +108,7 @@ function addAdd(group: Command, context: RunContext): void {
     if (name === undefined) throw badArgs('member name not provided');
     if (words.length > 1) throw badArgs('too many arguments');
     const peerUrls = peerUrlList(flags);
-    const newcomer = newcomerOf(name, flags);
+    const newcomer = newcomerOf(name, flags, clusterDirOf(command, context.io.env));
     const role = ROLES[roleWord(flags)];
     await withClient(context, command, async ({ client, printer }) => {
       // Before the change, which may cost the quorum.
@@ -115,20 +117,23 @@ function addAdd(group: Command, context: RunContext): void {
         ? await client.call(methods.memberAdd, { name, peerUrls, isLearner: role === AddedRole.LEARNER })
         : await addByLadder({ client }, { name, peerUrls, role, promote: flags.promote ?? '', zone: flags.zone ?? '' });
       printer.memberAdd(name, answer, { ...newcomer, flags: shared.items, isEtcd: client.serverKind === 'etcd' });
-      warn(context, [...taken, ...startNotes(newcomer, answer), ...withheldNotes(name, shared)]);
+      warn(context, [...taken, ...startNotes(newcomer, answer), ...withheldNotes(newcomer, shared)]);
       warn(context, await sizeNotes(client, answer));
     });
   });
 }
 
 /** @throws CtlError if no server would start with this name or these URLs */
-function newcomerOf(name: string, { clientUrls }: PeerUrlFlags): Newcomer {
+function newcomerOf(name: string, { clientUrls, peerUrls }: PeerUrlFlags, clusterDir: string | undefined): Newcomer {
   if (name === '' || name !== visible(name.trim()) || /[,=]/.test(name)) {
     throw badArgs(
       `${JSON.stringify(name)} cannot be a name: it must have no comma, "=", control character or space at its ends`,
     );
   }
-  return { name, clientUrls: urlList('client-urls', clientUrls) };
+  if (clusterDir !== undefined && urlList('peer-urls', peerUrls).some((url) => url.startsWith('http:'))) {
+    throw badArgs('machines that run from a cluster folder use TLS; write https:// in --peer-urls');
+  }
+  return { name, clusterDir, clientUrls: urlList('client-urls', clientUrls) };
 }
 
 function warn({ io }: RunContext, warnings: readonly string[]): void {
@@ -223,7 +228,7 @@ function addReplace(group: Command, context: RunContext): void {
     if (words.length > 2) throw badArgs('too many arguments');
     const peerUrls = flags.peerUrls === undefined ? [] : peerUrlList(flags);
     if (peerUrls.length > 0 && name === undefined) throw badArgs('name of the new member not provided');
-    const newcomer = name === undefined ? undefined : newcomerOf(name, flags);
+    const newcomer = name === undefined ? undefined : newcomerOf(name, flags, clusterDirOf(command, context.io.env));
     await withClient(context, command, async (scope) => {
       const id = await memberIdOf(scope.client, word);
       if (newcomer === undefined || peerUrls.length === 0) await replaceBySpare(scope, id, name, flags.zone);
@@ -267,7 +272,7 @@ async function replaceByNewcomer(
     ...joinEnvironment({ ...newcomer, flags: shared.items }, added),
   ];
   printer.report({ type: ReplaceMemberResponse, answer, lines, tables: [] });
-  return [...taken, ...startNotes(newcomer, added), ...withheldNotes(name, shared)];
+  return [...taken, ...startNotes(newcomer, added), ...withheldNotes(newcomer, shared)];
 }
 
 function done(id: number, what: string, header: ResponseHeader | undefined): string {

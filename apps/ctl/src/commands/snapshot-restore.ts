@@ -22,7 +22,7 @@ interface RestoreFlags extends MemberFlags {
 
 export function addSnapshotRestore(group: Command, { io }: RunContext): void {
   const command = group.command('restore').description('create the data directory of a member of a new cluster');
-  addMemberFlags(command.argument('[words...]').usage('[options] <file>'))
+  addMemberFlags(command.argument('[words...]').usage('[options] <file>'), io)
     .option(
       '--skip-hash-check',
       'do not verify the hash of the whole file, only its records; accepts a bare etcd database',

@@ -26,7 +26,8 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
     if (file === undefined || words.length > 1) throw badArgs('snapshot save expects one argument');
     await withClient(context, save, async ({ client, flags }) => {
       const [endpoint = ''] = flags.endpoints;
-      if (flags.endpoints.length > 1) {
+      // Any machine of a cluster folder's list will do.
+      if (flags.endpoints.length > 1 && (flags.hasEndpoints || flags.clusterDir === undefined)) {
         throw badArgs(`snapshot must be requested to one selected node, not multiple [${flags.endpoints.join(' ')}]`);
       }
       // Loads a state machine, which few commands need.

@@ -17,6 +17,8 @@ export interface Newcomer {
   readonly flags?: readonly PolicyField[];
   /** It runs etcd, and gets only etcdctl's four lines. */
   readonly isEtcd?: boolean;
+  /** It runs from a copy of this folder, and gets a command in place of an environment. */
+  readonly clusterDir?: string | undefined;
 }
 
 /**
@@ -24,10 +26,11 @@ export interface Newcomer {
  * that it advertises, and publishes the client URLs that other machines can use.
  */
 export function joinEnvironment(
-  { name, clientUrls = [], flags = [], isEtcd }: Newcomer,
+  { name, clientUrls = [], flags = [], isEtcd, clusterDir }: Newcomer,
   { member, members }: MemberAddResponse,
 ): string[] {
   const own = member?.peerUrls ?? [];
+  if (clusterDir !== undefined) return startCommand(clusterDir, name, own, clientUrls);
   const others = members.filter(({ id }) => id !== member?.id);
   const names = [name, ...others.map((other) => other.name)];
   // Only the URLs of the others count, but those of one name would be taken for one member.
@@ -51,6 +54,27 @@ export function joinEnvironment(
     ...(clientUrls.length > 0 ? { ADVERTISE_CLIENT_URLS: clientUrls.join(',') } : {}),
     ...Object.fromEntries(flags.map((flag) => [flag.name.toUpperCase().replace(/\W/g, '_'), visible(flag.value)])),
   });
+}
+
+/** A machine finds its own IP address, but it must be told a name or another port. */
+function startCommand(
+  folder: string,
+  name: string,
+  peerUrls: readonly string[],
+  clientUrls: readonly string[],
+): string[] {
+  const isFound = peerUrls.length === 1 && peerUrls.every((url) => isIP(hostOf(url)) !== 0 && portOf(url) === 2380);
+  const words = [
+    ...['understudy', '--cluster-dir', folder, '--name', name],
+    ...(isFound ? [] : ['--initial-advertise-peer-urls', peerUrls.join()]),
+    ...(clientUrls.length === 0
+      ? []
+      : ['--listen-client-urls', clientUrls.flatMap(listenedFor).join(), '--advertise-client-urls', clientUrls.join()]),
+  ];
+  return [
+    'Unless the machine already runs as a standby, copy the folder to it, and run there:',
+    words.map(shellArgument).join(' '),
+  ];
 }
 
 function assignments(prefix: string, variables: Readonly<Record<string, string>>): string[] {
@@ -86,4 +110,9 @@ function listenedFor(url: string): string[] {
 /** In etcdctl's double quotes, unless a shell would act on something between them. */
 function shellWord(text: string): string {
   return /[$`"\\!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
+}
+
+/** Quoted only if a shell needs it. */
+export function shellArgument(text: string): string {
+  return /^[\w./:,@-]+$/.test(text) ? text : shellWord(text);
 }

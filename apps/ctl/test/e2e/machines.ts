@@ -1,10 +1,10 @@
-// Machines for a test: network namespaces at 10.0.0.N on a bridge that leads nowhere else, each with mounts of its own.
-// They need no privileges, and end with the processes in them.
+// Machines for a test: network namespaces at 10.0.0.N on a bridge that leads nowhere else, each with its own mounts
+// and the host name nN. They need no privileges, and end with the processes in them.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
 
-const NEW_NETWORK = ['--user', '--map-root-user', '--net', '--mount'];
+const NEW_NETWORK = ['--user', '--map-root-user', '--net', '--mount', '--uts'];
 /** Says that it is there, and ends with its input. */
 const HOLD = ['sh', '-c', 'echo; exec cat'];
 const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
@@ -25,7 +25,7 @@ export function obstacle(): Promise<string | undefined> {
 }
 
 function entering({ pid }: ChildProcess): string[] {
-  return [`--target=${pid}`, '--user', '--net', '--mount', '--preserve-credentials'];
+  return [`--target=${pid}`, '--user', '--net', '--mount', '--uts', '--preserve-credentials'];
 }
 
 async function hold(file: string, args: readonly string[]): Promise<ChildProcess> {
@@ -44,13 +44,16 @@ export class Machines {
     await shell(hub, 'ip link add hub type bridge; ip link set hub up');
     const holders = [hub];
     for (let n = 1; n <= count; n++) {
-      const holder = await hold('nsenter', [...entering(hub), 'unshare', '--net', '--mount']);
+      const holder = await hold('nsenter', [...entering(hub), 'unshare', '--net', '--mount', '--uts']);
       holders.push(holder);
       await shell(
         hub,
         `ip link add to${n} type veth peer name eth0 netns ${holder.pid}; ip link set to${n} master hub up`,
       );
-      await shell(holder, `ip link set lo up; ip address add 10.0.0.${n}/24 dev eth0; ip link set eth0 up`);
+      await shell(
+        holder,
+        `hostname n${n}; ip link set lo up; ip address add 10.0.0.${n}/24 dev eth0; ip link set eth0 up`,
+      );
     }
     return new Machines(holders);
   }

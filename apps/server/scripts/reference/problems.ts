@@ -47,6 +47,7 @@ const MEANINGS: Record<Code, string> = {
     "A machine's [security settings](security.md#machines-that-admit-more) are weaker than a voter's. The status names the flag to correct.",
   'refuses-clients':
     'The voters require client certificates, and a standby has a port that verifies none. Callers [get nothing](security.md#standbys) there.',
+  'same-name': 'Machines that run from a cluster folder have the same host name, so commands cannot tell them apart.',
   'local-port': 'A machine of a cluster with TLS has a [plain port for local apps](security.md#standbys).',
   'certificate-expiring': 'A certificate or its CA is [close to its expiry](security.md#expiry).',
   'certificate-expired':

@@ -36,7 +36,8 @@ export function restoreSource(options: FilledOptions): RestoreSource | null {
 export function backupConfig(options: FilledOptions, warn: Warn): BackupConfig | null {
   const { backupUrl: url, backupKeyFile: keyFile, backupRestore: restore } = options;
   if (url === undefined) {
-    if (keyFile !== undefined && restore === 'never')
+    // A cluster folder always has a key, so that backups are encrypted as soon as they get a URL.
+    if (keyFile !== undefined && restore === 'never' && options.clusterDir === undefined)
       warn('--backup-key-file has no effect without --backup-url: no backups are made');
     return null;
   }

@@ -1,9 +1,11 @@
 /**
  * The command line, with etcd's names. Each flag can also be set by an environment variable, or by a key of the file that
- * --config-file names. The command line has precedence, then the environment.
+ * --config-file names. The command line has precedence, then the environment. --cluster-dir comes last.
  */
+
 import { ConfigError } from '@understudy/data-dir';
 import { Command, CommanderError, type HelpConfiguration, Option } from 'commander';
+import { addFromClusterDir } from './cluster-dir-settings.js';
 import { asFlags, usageMessage } from './command-words.js';
 import { addFromFile } from './config-file.js';
 import { addFromEnvironment, type Environment } from './environment.js';
@@ -50,7 +52,9 @@ function withOtherSources(given: Map<string, FlagValue> | null, env: Environment
   const { unknown, fromEtcd, ignored } = addFromEnvironment(env, given);
   const file = given.get('config-file');
   const ignoredInFile = file === undefined || file === '' ? [] : addFromFile(String(file), given);
-  const warnings = [...ignored, ...ignoredInFile];
+  const folder = given.get('cluster-dir');
+  if (folder === '') throw ConfigError.forFlag('cluster-dir', 'is empty; give the folder that "ctl init" has made');
+  const warnings = [...ignored, ...ignoredInFile, ...(folder ? addFromClusterDir(String(folder), given) : [])];
   const find = (name: string): FlagValue | undefined => {
     const value = given.get(ownNameOf(name) ?? name);
     // As in etcd, an empty value means the default.

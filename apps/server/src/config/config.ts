@@ -1,4 +1,5 @@
 /** The whole configuration of a server, resolved and checked. No other code reads options, flags or the environment. */
+
 import { resolve } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';
@@ -7,6 +8,7 @@ import { parseAuthToken } from './auth-token.js';
 import { autoCompaction } from './auto-compaction.js';
 import { backupConfig, restoreSource } from './backup-config.js';
 import { bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
+import { type ClusterDirConfig, clusterDirOptions } from './cluster-dir-options.js';
 import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
 import { DEFAULTS, type FilledOptions, flagSettings, type Warn, withDefaults } from './defaults.js';
@@ -33,6 +35,8 @@ const STANDARD_ERROR: ReadonlySet<string> = new Set(['default', 'stderr', 'syste
 export interface Config extends Required<PublicConfig>, FlagSettings {
   /** Set for a copy of an app. Copies settle conflicts between their clusters while they run, and not at their start. */
   readonly embedded?: { readonly autoRecover: boolean } | undefined;
+  /** Missing without `--cluster-dir`. */
+  readonly clusterDir?: ClusterDirConfig;
   /** Missing in a configuration that a program has built by hand. */
   readonly sharedValues?: SharedValues;
   /** The URLs to listen on that no flag has named. Likewise missing. */
@@ -85,7 +89,8 @@ interface ResolveContext {
 
 /** Fills in the defaults, and checks the options against each other. `given` has passed `checkOptions`. */
 export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: ResolveContext): Config {
-  const { statefulSet, options: expanded } = podOptions(given);
+  const { options: withFolder, ...folder } = clusterDirOptions(given, hosts.ownHost);
+  const { statefulSet, options: expanded } = podOptions(withFolder);
   const options = withDefaults(expanded);
   const { name, role, heartbeatIntervalMs, electionTimeoutMs, snapshotCount } = options;
   const { peers: discovered } = hosts;
@@ -111,6 +116,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
   return {
     ...flagSettings(options),
     ...urls,
+    ...folder,
     dataDir,
     join,
     catchUpEntries,

@@ -2,13 +2,16 @@
  * Looks up what the configuration needs besides the flags: the peers in DNS, and the address from which this machine
  * reaches the cluster that it joins.
  */
+
 import { createSocket } from 'node:dgram';
 import type { LookupAddress } from 'node:dns';
 import { isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { ConfigError } from '@understudy/data-dir';
+import { ownHostsAmong } from '@understudy/data-dir/internal/cluster-dir';
 import { systemNames } from '../net/dns/names.js';
 import { isDnsBootstrap } from './bootstrap-flags.js';
+import { givenPeerUrl, hostsIn } from './cluster-dir-options.js';
 import type { ParsedFlags } from './command-line.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { ServerOptions } from './server-options.js';
@@ -39,6 +42,7 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
  * records are looked up here only if the flags leave this machine's address open.
  */
 export async function findOwnHost(options: ServerOptions): Promise<DiscoveredHosts> {
+  if (options.clusterDir !== undefined) return { peers: [], ownHost: await hostInClusterDir(options) };
   const srv = srvFlags(options);
   if (srv === null && !isDnsBootstrap(options)) {
     return { peers: [], ownHost: await localAddressFor(options.join?.[0] ?? '') };
@@ -54,6 +58,22 @@ export async function findOwnHost(options: ServerOptions): Promise<DiscoveredHos
 
 export async function discoverOwnHost(flags: ParsedFlags): Promise<DiscoveredHosts> {
   return findOwnHost(optionsOfFlags(flags));
+}
+
+/** A listed machine goes by its entry, and any other by the address from which it reaches the list. Throws ConfigError. */
+async function hostInClusterDir(options: ServerOptions): Promise<string | null> {
+  if (givenPeerUrl(options) !== undefined) return null;
+  const hosts = hostsIn(options.machines, 'machines');
+  const own = await ownHostsAmong(hosts);
+  const remedy = 'correct the list, or give --initial-advertise-peer-urls';
+  if (own.length > 1) throw ConfigError.forFlag('machines', `${own.join(' and ')} all lead to this machine; ${remedy}`);
+  if (own[0] !== undefined) return own[0];
+  const routes = await Promise.all((options.join ?? hosts.map((host) => `https://${host}`)).map(localAddressFor));
+  // A member needs no list, so it still starts when the listed names are gone.
+  const address = routes.find((one) => one !== null) ?? firstNetworkAddress();
+  if (address === null)
+    throw ConfigError.forFlag('machines', `this machine has no route to ${hosts.join(', ')}; ${remedy}`);
+  return address;
 }
 
 function firstNetworkAddress(): string | null {

@@ -50,6 +50,7 @@ export type DefaultedOption =
   | 'logOutputs'
   | 'warningUnaryRequestDurationMs'
   | 'warningApplyDurationMs'
+  | 'certLifetimeMs'
   | 'initialClusterState'
   | 'initialClusterToken'
   | 'awaitMigration'

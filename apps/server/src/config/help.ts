@@ -6,6 +6,7 @@ const INDENT = ' '.repeat(6);
 
 export const INTRODUCTION = `Examples:
   understudy                          # a cluster of one, at localhost:2379
+  understudy --cluster-dir=cluster    # a production machine; see "ctl init"
   understudy --config-file=n1.yaml    # flags from a file
   understudy --name=n2 --join=http://localhost:2379 \\
     --listen-client-urls=http://localhost:22379 \\
@@ -18,6 +19,7 @@ const COMMON_FLAGS: ReadonlySet<string> = new Set([
   'name',
   'config-file',
   'data-dir',
+  'cluster-dir',
   'listen-client-urls',
   'advertise-client-urls',
   'listen-peer-urls',

@@ -29,11 +29,11 @@ export function originsOf(urls: readonly string[]): string[] {
  * one of them has served fails over to this machine if that one crashes.
  */
 export function hostGuard(
-  config: Parameters<typeof ownHosts>[0] & Pick<Config, 'hostWhitelist' | 'corsOrigins' | 'console'>,
+  config: Parameters<typeof ownHosts>[0] & Pick<Config, 'hostWhitelist' | 'corsOrigins' | 'console' | 'clusterDir'>,
   machineUrls: () => readonly string[] = () => [],
 ): HostGuard {
   return new HostGuard({
-    ownHosts: ownHosts(config),
+    ownHosts: [...ownHosts(config), ...(config.clusterDir?.hosts ?? [])],
     extraHosts: config.hostWhitelist,
     origins: config.corsOrigins,
     isSibling: (origin) =>

@@ -46,6 +46,23 @@ export interface ServerOptions {
   readonly warningUnaryRequestDurationMs?: number;
   /** A range or read-only transaction that takes longer is logged as slow too. From 1 to 86400000. Default: 100. */
   readonly warningApplyDurationMs?: number;
+  /**
+   * The folder that "ctl init" has made, from which this machine gets its settings and issues its certificate; all
+   * other settings take precedence.
+   */
+  readonly clusterDir?: string;
+  /**
+   * With clusterDir, the host names or addresses of the machines that bootstrap the cluster, and through which the
+   * others find it.
+   */
+  readonly machines?: readonly string[];
+  /** With clusterDir, further names or addresses for this machine's certificate, such as a load balancer's. */
+  readonly certHosts?: readonly string[];
+  /**
+   * With clusterDir, how long this machine's certificate is valid; it is renewed after half of that time. From 5000
+   * to 315360000000. Default: 7776000000.
+   */
+  readonly certLifetimeMs?: number;
   /** Initial members for bootstrapping, each as NAME=PEER_URL. Default: only this member. */
   readonly initialCluster?: readonly string[];
   /** "new" for a bootstrap, "existing" to join a cluster that has added this member. Default: "new". */

@@ -18,6 +18,7 @@ import { withConsole } from '../console/console-route.js';
 import type { Environment } from '../environment.js';
 import { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { PeerPort } from '../peers/peer-port.js';
+import { withIssuer } from '../security/issued-certificate.js';
 import type { Logger } from '../telemetry/logger.js';
 import { formerPeerUrls, withRegisteredSchemes } from './registered-urls.js';
 
@@ -86,7 +87,7 @@ export class Ports {
 
   async #loadCertificates(files: TlsFiles | null, prefix: '' | 'peer-'): Promise<TlsCertificates | null> {
     if (files === null) return null;
-    const certificates = await TlsCertificates.open(files, prefix, this.#deps.logger);
+    const certificates = await TlsCertificates.open(await withIssuer(files, this.#config), prefix, this.#deps.logger);
     this.#certificates.push(certificates);
     return certificates;
   }

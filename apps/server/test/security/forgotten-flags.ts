@@ -61,7 +61,9 @@ function slipsOf({ settings }: Setup, role: Role): Slip[] {
         () => Object.fromEntries(names.map((name) => [name, undefined])),
       ],
     );
-  return [...ofFlags, ...withoutCa, ...URL_SLIPS];
+  // With a folder, the default client URL has the host of the peer URL, whose port 2379 the tests cannot share.
+  const ofUrls = URL_SLIPS.filter(([title]) => !settings['cluster-dir'] || title !== 'no --listen-client-urls');
+  return [...ofFlags, ...withoutCa, ...ofUrls];
 }
 
 /** Who gets in at this machine, and how. */

@@ -30,7 +30,7 @@ export class SecuredCluster {
   static async start(settings: Settings): Promise<SecuredCluster> {
     const machines = await Machines.open();
     const ownHost = `127.${randomInt(1, 255)}.${randomInt(255)}.${randomInt(1, 255)}`;
-    writeCredentials(machines.directory, ownHost);
+    await writeCredentials(machines.directory, ownHost);
     const add = (name: string): Promise<Machine> => machines.add(name, 'https');
     const voters = [await add('n1'), await add('n2')] as const;
     const cluster = new SecuredCluster(machines, settings, voters, await add('n3'));
@@ -42,7 +42,7 @@ export class SecuredCluster {
   }
 
   get #hasLogin(): boolean {
-    return this.settings['require-auth'] !== undefined;
+    return this.settings['require-auth'] !== undefined || this.settings['cluster-dir'] === '@/folder';
   }
 
   /** Starts a machine with these changes of the cluster's settings. Undefined leaves a flag out. */
@@ -51,7 +51,12 @@ export class SecuredCluster {
       machine === this.third
         ? { join: this.voters.map(({ peerUrl }) => peerUrl).join() }
         : { 'initial-cluster': this.voters.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join() };
-    const own = { 'listen-client-urls': httpsUrlOf(machine), 'standby-mode': 'forward', policy: QUICK_POLICY };
+    const own = {
+      'listen-client-urls': httpsUrlOf(machine),
+      'standby-mode': 'forward',
+      'listen-metrics-urls': 'http://127.0.0.1:0',
+      policy: `${QUICK_POLICY} activeSize=auto`,
+    };
     const flags = Object.entries<string | undefined>({ ...place, ...own, ...this.settings, ...changes }).map(
       ([name, value = '']) => `--${name}=${value.replace('@', this.machines.directory)}`,
     );

@@ -1,10 +1,11 @@
 /** The ways to secure a cluster that the manual describes, and the callers whom it says that each refuses. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { Authority } from '@understudy/testbed';
 import { createSigner } from 'fast-jwt';
 import type { Caller } from './callers.js';
+import { ctl } from './ctl.js';
 
 /** Values by flag name. `@` stands for the folder of `writeCredentials`. */
 export type Settings = Readonly<Record<string, string | undefined>>;
@@ -74,6 +75,16 @@ export const SETUPS: Readonly<Record<string, Setup>> = {
     refusedClients: [...UNCERTIFIED, 'another name', 'another cipher of TLS 1.2', 'no login', 'a forged token'],
     refusedPeers: [...UNCERTIFIED, 'another name', 'another cipher of TLS 1.2'],
   },
+  'a cluster folder': {
+    settings: { 'cluster-dir': '@/folder' },
+    refusedClients: ['no TLS', 'no login', 'a forged token'],
+    refusedPeers: [...UNCERTIFIED, 'another name'],
+  },
+  'a cluster folder for Kubernetes': {
+    settings: { 'cluster-dir': '@/folder--kubernetes' },
+    refusedClients: UNCERTIFIED,
+    refusedPeers: [...UNCERTIFIED, 'another name'],
+  },
   'self-signed certificates and a secret': {
     settings: { ...LOGIN, 'auto-tls': 'true', 'peer-auto-tls': 'true', 'cluster-secret-file': '@/token.key' },
     refusedClients: ['no TLS', 'no login'],
@@ -84,6 +95,8 @@ export const SETUPS: Readonly<Record<string, Setup>> = {
 /** For each value of the setups that can be weakened, one that lets an outsider in. */
 export const WEAKER: Settings = {
   '@/ca.crt': '@/both-cas.crt',
+  '@/folder': '@/folder-edited',
+  '@/folder--kubernetes': '@/folder--kubernetes-edited',
   '@/revoked.crl': '@/outdated.crl',
   'root,machine': 'root,machine,stranger',
   localhost: 'localhost,stranger',
@@ -92,7 +105,7 @@ export const WEAKER: Settings = {
 };
 
 /** `host` is a further address of the machines. */
-export function writeCredentials(folder: string, host: string): void {
+export async function writeCredentials(folder: string, host: string): Promise<void> {
   const write = (name: string, content: string): void => writeFileSync(join(folder, name), content);
   const [ca, other] = [new Authority(folder, 'ca'), new Authority(folder, 'other-ca')];
   ca.sign('machine', 'machine', { extensions: [`subjectAltName=DNS:localhost,IP:127.0.0.1,IP:${host}`] });
@@ -106,6 +119,18 @@ export function writeCredentials(folder: string, host: string): void {
   write('root.password', ROOT_PASSWORD);
   write('token.key', 'the key that the voters have');
   write('other-token.key', OTHER_TOKEN_KEY);
+  for (const flags of [[], ['--kubernetes']]) {
+    const made = join(folder, `folder${flags}`);
+    await ctl('init', made, '--machines=127.0.0.1', ...flags);
+    // The callers have these credentials.
+    for (const name of ['ca.crt', 'ca.key', 'root.password']) cpSync(join(folder, name), join(made, name));
+    cpSync(made, `${made}-edited`, { recursive: true });
+    const settings = readFileSync(join(made, 'understudy.yaml'), 'utf8');
+    write(
+      `folder${flags}-edited/understudy.yaml`,
+      settings.replace(/^(trusted-ca|client-cert|require-auth|initial-root)/gm, '#$1'),
+    );
+  }
 }
 
 export function certificateOf(folder: string, name: string): Pick<ConnectionOptions, 'cert' | 'key'> {

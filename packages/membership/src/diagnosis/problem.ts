@@ -161,6 +161,11 @@ const KINDS = {
   ],
   'admits-more': ['critical', 'admits callers whom a voter refuses', ''],
   'refuses-clients': ['warning', 'cannot forward clients whose certificates it does not verify', ''],
+  'same-name': [
+    'warning',
+    'Several running machines have one name',
+    'Restart all but one with another --name. Also give them --data-dir, since its default contains the name.',
+  ],
   'local-port': ['info', 'serves local apps without TLS', ''],
   'certificate-expiring': ['warning', 'has a certificate that expires soon', REPLACE_CERTIFICATE],
   'certificate-expired': ['critical', 'has an expired certificate, so new connections fail', REPLACE_CERTIFICATE],

@@ -31,6 +31,9 @@ export async function certificateMaker(): Promise<(request: CertificateRequest) 
 
 function makeCertificate(asn1: Asn1, request: CertificateRequest): KeyPair {
   const { AsnConvert } = asn1;
+  const ca = request.issuer?.certificate;
+  if (ca && !(ca.ca && ca.publicKey.asymmetricKeyType === 'ec'))
+    throw new Error('the issuer must be a CA with an EC key');
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const keyInfo = AsnConvert.parse(publicKey.export({ type: 'spki', format: 'der' }), asn1.SubjectPublicKeyInfo);
   const own = { subject: nameOf(asn1, request.commonName), subjectPublicKeyInfo: keyInfo };

@@ -31,6 +31,11 @@ export class ChangingFiles<T> {
     return true;
   }
 
+  /** Replaces the value until the files next change. */
+  replace(value: T): void {
+    this.#value = value;
+  }
+
   #stampNow(): string {
     return this.#files.map(stampOf).join();
   }

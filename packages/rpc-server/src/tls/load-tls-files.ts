@@ -38,6 +38,11 @@ export interface TlsFiles {
   readonly maxVersion?: SecureVersion;
   /** If given, this process makes the certificate itself, and accepts any when it dials others. */
   readonly selfSigned?: SelfSigned;
+  /**
+   * If given, `certFile` and `keyFile` are those of a CA, from which this function issues the certificate of this process.
+   * It is called again when the files change, and halfway to each expiry. All CAs in `certFile` are trusted for dialling.
+   */
+  readonly issue?: (ca: KeyPair) => KeyPair;
 }
 
 export interface Identity {
@@ -61,6 +66,8 @@ export interface LoadedTls extends Identity {
   readonly expiresAtMs: ReadonlyMap<string, number>;
   /** This process's certificates, their CAs, and the last of the trusted CAs. */
   readonly expiries: readonly Expiry[];
+  /** Set if this process issues its own certificate; returns null until a new one is due. It reads no file. */
+  readonly reissue?: () => LoadedTls | null;
   readonly warnings: readonly string[];
 }
 
@@ -79,7 +86,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     // An authority stays in the file beside its successor, so the last one counts.
     if (authorities.length > 0) expiresAtMs.set(`${prefix}trusted-ca-file`, Math.max(...authorities.map(endOf)));
     const ca = trustedCaFile === '' ? null : authorities.map(String).join('');
-    return {
+    const loaded = {
       certificate,
       cert,
       key,
@@ -95,6 +102,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
         ...authorities.flatMap((authority) => outOfDate(authority, `${flag('trusted-ca-file')}: ${trustedCaFile}`)),
       ],
     };
+    return files.issue ? withIssued(loaded, own, files.issue) : loaded;
   } catch (error) {
     const { file, message } = error as TextFileError;
     const flags = { 'cert-file': certFile, 'key-file': keyFile, 'trusted-ca-file': trustedCaFile };
@@ -106,6 +114,21 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     const [name = 'cert-file'] = Object.entries({ ...flags, ...others }).find(([, one]) => one === file) ?? [];
     throw flagError(`${prefix}${name}`, message);
   }
+}
+
+/** Puts a new certificate in the place of the CA's own. The expiries stay those of the CA, since this one is renewed. */
+function withIssued(loaded: LoadedTls, ca: KeyPair, issue: (ca: KeyPair) => KeyPair): LoadedTls {
+  const own = issue(ca);
+  const issuedAtMs = Date.now();
+  // A clock that is set back may make the certificate invalid too.
+  const isFresh = (): boolean => Date.now() >= issuedAtMs && Date.now() < (issuedAtMs + endOf(own.certificate)) / 2;
+  return {
+    ...loaded,
+    ...own,
+    dialling: loaded.dialling.key === ca.key ? own : loaded.dialling,
+    dialCa: ca.cert,
+    reissue: () => (isFresh() ? null : withIssued(loaded, ca, issue)),
+  };
 }
 
 /** Those of `dialCaFile`; null unless one of them has signed this process's certificate, or another one of its chain. */

@@ -226,15 +226,27 @@ export class TlsCertificates {
   #refresh(): void {
     this.#reload(this.#loaded, 'certificates', this.files.certFile);
     this.#reload(this.#revoked, 'lists of revoked certificates', this.files.crlFile);
+    const reissued = this.#loaded.value.reissue?.();
+    if (!reissued) return;
+    this.#loaded.replace(reissued);
+    this.#updateServers();
+    this.#logger.info(
+      { expires: reissued.certificate.validTo },
+      `renewed the ${this.#prefix ? 'peer' : 'server'} certificate`,
+    );
+  }
+
+  #updateServers(): void {
+    for (const server of this.#servers) {
+      server.setSecureContext(this.#context());
+      this.#trustIntermediates(server);
+    }
   }
 
   #reload(files: ChangingFiles<unknown>, what: string, file: string | undefined): void {
     try {
       if (!files.refresh()) return;
-      for (const server of this.#servers) {
-        server.setSecureContext(this.#context());
-        this.#trustIntermediates(server);
-      }
+      this.#updateServers();
       this.#logger.info({ file }, `reloaded ${what}`);
     } catch (error) {
       this.#logger.warn({}, `changed ${what} cannot be used, the old ones stay: ${(error as Error).message}`);

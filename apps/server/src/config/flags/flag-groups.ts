@@ -1,6 +1,8 @@
 /** All flags, in the order of the help. */
+
 import { BACKUP_FLAGS } from './backup-flags.js';
 import { CLIENT_FLAGS } from './client-flags.js';
+import { CLUSTER_DIR_FLAGS } from './cluster-dir-flags.js';
 import { CLUSTER_FLAGS } from './cluster-flags.js';
 import type { FlagGroup } from './flag.js';
 import { LADDER_FLAGS } from './ladder-flags.js';
@@ -12,6 +14,7 @@ import { UPGRADE_FLAGS } from './upgrade-flags.js';
 
 export const FLAG_GROUPS: readonly FlagGroup[] = [
   MEMBER_FLAGS,
+  CLUSTER_DIR_FLAGS,
   CLUSTER_FLAGS,
   LADDER_FLAGS,
   STORAGE_FLAGS,

@@ -41,6 +41,7 @@ export function visibleProblems(
     ...redundancyProblems(view, policy.policy),
     ...sizeProblems(view, policy.policy),
     ...standbyProblems(view),
+    ...(member.config.clusterDir ? nameProblems(view) : []),
     ...approvalProblems(registrar),
     ...registrar.keptData().map(({ standby, kept }) => keptDataProblem(standby, kept)),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
@@ -74,6 +75,16 @@ function withSpareAdvice(problems: Problem[], { members }: ClusterView): Problem
   if (spare === undefined) return problems;
   const remedy = `Fix what keeps ${spare.machine} from voting, so that it can fill the place.`;
   return problems.map((one) => (one.code === 'no-replacement' || one.code === 'under-size' ? { ...one, remedy } : one));
+}
+
+/** A new machine compares its name with those of the members, but it cannot ask the other standbys. */
+function nameProblems({ members, standbys }: ClusterView): Problem[] {
+  const running = [...members.filter(({ answers }) => answers), ...standbys.filter(({ connected }) => connected)];
+  const lastUrls = new Map(running.map(({ name, peerUrls }) => [name, peerUrls[0]]));
+  const twin = running.find(({ name, peerUrls }) => name !== '' && lastUrls.get(name) !== peerUrls[0]);
+  return twin
+    ? [problemOf('same-name', null, `${twin.name}, at ${twin.peerUrls[0]} and ${lastUrls.get(twin.name)}`)]
+    : [];
 }
 
 function standbyProblems({ standbys }: ClusterView): Problem[] {

@@ -1,0 +1,53 @@
+// The endpoints and credentials of a cluster folder, for the flags that nothing else has set.
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { readClusterDir } from './read-cluster-dir.js';
+
+const CLIENT_PORT = 2379;
+/** Longer than a command such as `watch` runs. The certificate never leaves this process's memory. */
+const CERTIFICATE_MS = 365 * 86_400_000;
+
+interface ConnectionFlags {
+  readonly hasEndpoints: boolean;
+  readonly dialTimeoutMs: number;
+  readonly tls: { readonly cacert: string; readonly cert: string };
+  readonly user: string;
+  readonly password: string | undefined;
+  readonly token: string;
+}
+
+export async function withClusterDir<Flags extends ConnectionFlags>(flags: Flags, path: string): Promise<Flags> {
+  const folder = await readClusterDir(path);
+  const { tls, user, token, password } = flags;
+  const logsIn = folder.passwordFile !== '' && user === '' && token === '' && tls.cert === '';
+  const issued =
+    folder.requiresCertificates && tls.cert === '' && (await folder.clientCertificate('root', CERTIFICATE_MS));
+  return {
+    ...flags,
+    ...(!flags.hasEndpoints && { endpoints: await endpointsOf(folder.machines, flags.dialTimeoutMs) }),
+    ...(logsIn && { user: 'root' }),
+    ...(logsIn && password === undefined && { password: folder.password(), passwordFile: folder.passwordFile }),
+    tls: {
+      ...tls,
+      cacert: tls.cacert || folder.caFile,
+      ...(issued && { issued: { cert: issued.cert, key: issued.key } }),
+    },
+  };
+}
+
+/** The listed machines, with one that is up first. If all are gone, a server on this machine may still know the cluster. */
+async function endpointsOf(machines: readonly string[], timeoutMs: number): Promise<string[]> {
+  const up = await firstUp(machines, timeoutMs);
+  const local = up === undefined ? await firstUp(['127.0.0.1'], timeoutMs) : undefined;
+  const hosts = local === undefined ? new Set([up ?? [], machines].flat()) : [local];
+  return [...hosts].map((host) => `https://${host}:${CLIENT_PORT}`);
+}
+
+async function firstUp(hosts: readonly string[], timeoutMs: number): Promise<string | undefined> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const sockets = hosts.map((host) => connect(CLIENT_PORT, host.replace(/^\[|\]$/g, '')).on('error', () => undefined));
+  const connected = sockets.map((socket, at) => once(socket, 'connect', { signal }).then(() => hosts[at]));
+  const first = await Promise.any(connected).catch(() => undefined);
+  for (const socket of sockets) socket.destroy();
+  return first;
+}

@@ -1,0 +1,59 @@
+// Reads what `ctl` needs of a cluster folder. The server checks the rest of its settings.
+import { join, resolve } from 'node:path';
+import { CLUSTER_FILES, parseHost } from '@understudy/data-dir/internal/cluster-dir';
+import { type KeyPair, readKeyPair, readTextFile } from '@understudy/text-files';
+import { badArgs } from '../exit-code.js';
+
+export type ClusterDir = Awaited<ReturnType<typeof readClusterDir>>;
+
+const MAX_BYTES = 256 * 1024;
+
+/** Secrets are read only when they are used. @throws CtlError, as do the methods of the result */
+export async function readClusterDir(folder: string) {
+  const { default: yaml } = await import('yaml');
+  const file = join(folder, CLUSTER_FILES.settings);
+  const text = reading(() => readTextFile(file, MAX_BYTES));
+  const settings = reading(
+    () => yaml.parse(text, { schema: 'failsafe', customTags: ['null'], merge: true }),
+    `${file}: `,
+  );
+  const setting = (name: string): string => [settings?.[name] ?? []].flat().join();
+  const pathOf = (name: string): string => setting(name) && resolve(folder, setting(name));
+  const caFile = join(folder, CLUSTER_FILES.caCert);
+  const passwordFile = pathOf('initial-root-password-file');
+  return {
+    file,
+    caFile,
+    passwordFile,
+    machines: reading(() => hostList(setting('machines')), `${file}: machines: `),
+    dataDir: setting('data-dir'),
+    backupUrl: setting('backup-url'),
+    backupKeyFile: pathOf('backup-key-file'),
+    requiresCertificates: setting('trusted-ca-file') !== '',
+    password: (): string => reading(() => readTextFile(passwordFile, MAX_BYTES)).replace(/\n+$/, ''),
+    /** The certificate names no host, so the peer port refuses it. */
+    async clientCertificate(commonName: string, lifetimeMs: number): Promise<KeyPair> {
+      const issuer = reading(() => readKeyPair(caFile, join(folder, CLUSTER_FILES.caKey)));
+      const make = await (await import('@understudy/rpc-server/internal')).certificateMaker();
+      return make({ commonName, usages: ['client'], lifetimeMs, issuer });
+    },
+  };
+}
+
+/** @throws Error unless the text has at least one host, and nothing else */
+export function hostList(text: string): string[] {
+  const entries = text.split(',').filter((entry) => entry.trim() !== '');
+  if (entries.length === 0) throw new Error('no host is listed');
+  return entries.map(parseHost);
+}
+
+function reading<T>(read: () => T, place = ''): T {
+  try {
+    return read();
+  } catch (error) {
+    const [cause] = (error as Error).message.split('\n');
+    throw badArgs(
+      `--cluster-dir: ${place}${cause}; this must be a complete copy of the folder that "ctl init" has made, which you can read`,
+    );
+  }
+}

@@ -1,0 +1,123 @@
+/** Finds the usual mistakes with `--cluster-dir` before a start changes anything, and explains a start that waits. */
+import { join } from 'node:path';
+import {
+  dataDirectoryOf,
+  makeDirectory,
+  readKnownMembers,
+  readStandbyInfo,
+} from '@understudy/cluster/internal/directory';
+import { fetchAnswer, hostOf, MEMBERS_PATH } from '@understudy/cluster/internal/peers';
+import type { ClusterReport } from '@understudy/cluster/internal/tables';
+import { ConfigError } from '@understudy/data-dir';
+import type { Disk } from '@understudy/store';
+import { readText, writeDurably } from '@understudy/store/internal';
+import type { Config } from '../config/config.js';
+import type { PeerPort } from '../peers/peer-port.js';
+import type { Logger } from '../telemetry/logger.js';
+import { otherUrls } from './sources/flags.js';
+
+/** The file of the data directory with the token of the folder that it was started with. */
+const TOKEN_FILE = 'cluster-dir-token';
+const NAME_HEADER = 'understudy-name';
+const ASK_TIMEOUT_MS = 2000;
+const EXPLAIN_EVERY_MS = 5000;
+const OTHER_CA = /^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED/;
+
+type Answer = { readonly url: string } & (
+  | { readonly kind: 'unreachable' | 'other-ca' }
+  | { readonly kind: 'answered'; readonly name: unknown; readonly memberUrls: readonly string[] }
+);
+
+/** Throws ConfigError if the data directory is that of a cluster which did not run from this folder. */
+export async function refuseOtherData({ dataDir, clusterToken, clusterDir }: Config, disk: Disk): Promise<void> {
+  const token = await readText(join(dataDir, TOKEN_FILE), disk);
+  if (token === clusterToken || !(await hasJoined(dataDir, disk))) return;
+  const cause =
+    token === undefined
+      ? 'that ran without --cluster-dir, such as an earlier trial. To keep its data, start it as before, and restore a snapshot of it here'
+      : `with another folder: its initial-cluster-token is ${token}, and ${clusterDir?.file} has ${clusterToken}. To keep its data, give --cluster-dir that folder`;
+  throw ConfigError.forFlag(
+    'data-dir',
+    `${dataDir} belongs to a cluster ${cause}. Otherwise move the data directory away`,
+  );
+}
+
+/** Checks a new machine against the running ones, and ties its data directory to the folder. Throws ConfigError. */
+export async function admitToClusterDir(config: Config, port: PeerPort, disk: Disk): Promise<void> {
+  const { dataDir, name } = config;
+  port.onMembersRequest(() => ({ [NAME_HEADER]: encodeURIComponent(name) }));
+  if (await hasJoined(dataDir, disk)) return;
+  const listed = await ask(otherUrls(config), port);
+  const foreign = listed.filter(({ kind }) => kind === 'other-ca');
+  // If only a minority differs, the mistake may be theirs.
+  if (2 * foreign.length > config.join.length && !listed.some(({ kind }) => kind === 'answered')) {
+    throw ConfigError.forFlag('cluster-dir', describeOtherCa(foreign));
+  }
+  const known = [...config.join, ...config.advertisePeerUrls];
+  const members = listed.flatMap((one) => (one.kind === 'answered' ? one.memberUrls : []));
+  const all = [
+    ...listed,
+    ...(await ask(
+      members.filter((url) => !known.includes(url)),
+      port,
+    )),
+  ];
+  // A machine that replaces a dead one may have its name.
+  const namesake = all.find((one) => one.kind === 'answered' && one.name === encodeURIComponent(name));
+  if (namesake !== undefined) {
+    throw ConfigError.forFlag(
+      'name',
+      `the machine at ${hostOf(namesake.url)} is called ${JSON.stringify(name)} too; give this one another host name, or --name`,
+    );
+  }
+  await makeDirectory(dataDir, dataDir, disk);
+  await writeDurably(dataDir, TOKEN_FILE, config.clusterToken, disk);
+}
+
+/** Until `done` resolves, logs each reason in the folder for which the machine finds no cluster. */
+export function explainWaiting(config: Config, port: PeerPort, logger: Logger, done: Promise<unknown>): void {
+  let last = '';
+  const timer = setInterval(async () => {
+    const text = whyWaiting(config, await ask(otherUrls(config), port));
+    if (text !== '' && text !== last) logger.warn({ code: 'cluster-dir' }, text);
+    last = text;
+  }, EXPLAIN_EVERY_MS);
+  void done.then(() => clearInterval(timer));
+}
+
+function whyWaiting({ clusterDir, initialCluster, advertisePeerUrls }: Config, answers: readonly Answer[]): string {
+  const foreign = answers.filter(({ kind }) => kind === 'other-ca');
+  if (foreign.length > 0) return describeOtherCa(foreign);
+  if (answers.length === 0 || answers.some((one) => one.kind === 'answered' && one.memberUrls.length > 0)) return '';
+  const place = initialCluster.length > 0 ? '' : `, and this machine (${advertisePeerUrls.map(hostOf)}) is not listed`;
+  return `no member of a cluster answers at ${hostsOf(answers)}${place}. Start all listed machines. If they have been replaced or have other addresses, correct "machines" in ${clusterDir?.file}, and restart this one`;
+}
+
+function describeOtherCa(answers: readonly Answer[]): string {
+  return `this folder's CA has not signed the certificate of ${hostsOf(answers)}, so the folders are of different clusters, or the CA has been replaced; run "ctl init" only once, and give every machine a copy of the current folder`;
+}
+
+function hostsOf(answers: readonly Answer[]): string {
+  return answers.map(({ url }) => hostOf(url)).join(', ');
+}
+
+/** False for a directory that is new, was just restored, or has only waited for a cluster. */
+async function hasJoined(dataDir: string, disk: Disk): Promise<boolean> {
+  const known = await readKnownMembers(dataDirectoryOf(dataDir).member, disk);
+  return known !== null || Boolean((await readStandbyInfo(dataDir, disk))?.cluster);
+}
+
+/** Never rejects. */
+function ask(urls: readonly string[], { dial }: PeerPort): Promise<Answer[]> {
+  const askOne = async (url: string): Promise<Answer> => {
+    try {
+      const { headers, json } = await fetchAnswer(`${url}${MEMBERS_PATH}`, { dial, timeoutMs: ASK_TIMEOUT_MS });
+      const memberUrls = (json as ClusterReport | null)?.members.flatMap(({ peerUrls }) => peerUrls) ?? [];
+      return { url, kind: 'answered', name: headers[NAME_HEADER], memberUrls };
+    } catch (error) {
+      const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
+      return { url, kind: OTHER_CA.test(code) ? 'other-ca' : 'unreachable' };
+    }
+  };
+  return Promise.all([...new Set(urls)].map(askOne));
+}

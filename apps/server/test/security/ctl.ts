@@ -1,0 +1,14 @@
+/** Runs `ctl` in this process. */
+import { Readable } from 'node:stream';
+import { run } from '../../../ctl/src/index.js';
+
+/** Resolves with all that it prints. Rejects with that if the command fails. */
+export async function ctl(...args: string[]): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  const print = (bytes: Uint8Array): void => void chunks.push(bytes);
+  const interrupted = new AbortController().signal;
+  const code = await run(args, { stdin: Readable.from([]), stdout: print, stderr: print, env: {}, interrupted });
+  const output = Buffer.concat(chunks).toString();
+  if (code !== 0) throw new Error(output);
+  return output;
+}
