@@ -18,12 +18,12 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { lacks, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ctl } from '../../../ctl/test/ctl-output.js';
 import { parseCommandLine } from '../../src/config/command-line.js';
 import { type Config, resolveFlags } from '../../src/config/config.js';
 import type { ListeningServer } from '../../src/running-server.js';
 import type { StartOptions } from '../../src/start-options.js';
 import { startServer } from '../../src/start-server.js';
-import { ctl } from './ctl.js';
 import { HAS_OWN_HOST } from './secured-cluster.js';
 
 const root = mkdtempSync(join(tmpdir(), 'cluster-dir-'));

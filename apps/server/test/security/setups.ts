@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { Authority } from '@understudy/testbed';
 import { createSigner } from 'fast-jwt';
+import { ctl } from '../../../ctl/test/ctl-output.js';
 import type { Caller } from './callers.js';
-import { ctl } from './ctl.js';
 
 /** Values by flag name. `@` stands for the folder of `writeCredentials`. */
 export type Settings = Readonly<Record<string, string | undefined>>;

@@ -1,6 +1,6 @@
-/** Runs `ctl` in this process. */
+// Runs `ctl` in this process, for the tests of other packages.
 import { Readable } from 'node:stream';
-import { run } from '../../../ctl/src/index.js';
+import { run } from '../src/index.js';
 
 /** Resolves with all that it prints. Rejects with that if the command fails. */
 export async function ctl(...args: string[]): Promise<string> {
