@@ -117,7 +117,7 @@ export class PeerMode extends MemberMode<OpenMember, Inspector> {
   }
 
   protected override onStopping(end: ModeEnd): void {
-    const isRemoved = end.kind === 'removed' && end.reason === undefined;
+    const isRemoved = end.kind === 'removed';
     this.#exits = end.kind === 'stopped' || (isRemoved && (this.#config.onRemoval === 'exit' || this.isAskedToLeave()));
     this.services.drain();
     // If the process continues in another mode, its client port stays open.

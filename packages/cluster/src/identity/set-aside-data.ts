@@ -1,7 +1,8 @@
 /**
- * The data of this machine's former memberships. A cluster that confirms a member's removal has everything that the
- * member has acknowledged, and a receipt in the folder says so. Only a folder with a receipt from the machine's present
- * cluster is ever deleted. All others are reported, until an operator deletes them.
+ * The data of this machine's former memberships. If a member's own log has taken its vote, and its cluster confirms the
+ * removal, that cluster has everything that the member has acknowledged. A receipt in the folder says so. Only a folder
+ * with a receipt from the machine's present cluster is ever deleted. All others are reported, until an operator deletes
+ * them.
  */
 import assert from 'node:assert';
 import { join } from 'node:path';
@@ -44,8 +45,8 @@ export class SetAsideData {
   }
 
   /**
-   * Sets the closed member aside, and resolves with its folder. `removedFrom` is the cluster that has confirmed its
-   * removal.
+   * Sets the closed member aside, and resolves with its folder. `removedFrom` is the cluster that is known to have its
+   * writes.
    */
   async add(memberId: number, removedFrom: OwnCluster | null): Promise<string> {
     // A member that was recovered from such a folder still has the receipt for its earlier content.

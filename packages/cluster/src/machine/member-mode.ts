@@ -25,6 +25,7 @@ import { type MemberRejection, type Rejections, rejectionByState } from '../peer
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { Registrar } from '../registry/registrar.js';
+import { hasLeft } from '../tables/has-left.js';
 import type { Mode, ModeEnd } from './mode.js';
 
 /** How long the leader may take to record a new address, in election timeouts. */
@@ -193,7 +194,8 @@ export abstract class MemberMode<
     if (why === 'leaving' || why === 'removed') {
       // Read while the state is open and a leader is known: the standby mode starts with this report.
       this.#lastCluster ??= memberReport(this.member) ?? this.#bareReport;
-      if (why === 'removed') void this.end({ kind: 'removed', cluster: this.#lastCluster });
+      const mayHaveOwnWrites = !hasLeft(id, state) && !state.confState.learners.includes(id);
+      if (why === 'removed') void this.end({ kind: 'removed', cluster: this.#lastCluster, mayHaveOwnWrites });
       else if (this.#phase === 'running') this.#leave();
     } else if (why === 'rolled-back') {
       // It was already opened as an older copy, and refetches.
@@ -241,7 +243,7 @@ export abstract class MemberMode<
 
   /** The process continues as a standby. */
   #setAside(cluster: ClusterReport, reason: string): void {
-    void this.end({ kind: 'removed', cluster, reason });
+    void this.end({ kind: 'set-aside', cluster, reason });
   }
 
   #updateUrls(urls: readonly string[]): Promise<unknown> {

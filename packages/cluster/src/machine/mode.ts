@@ -6,18 +6,27 @@
 import type { MemberPlan } from '../bootstrap/decision.js';
 import type { ClusterReport } from '../records/member-view.js';
 
+/** Why a member's data has no place in its cluster any more. `cluster` is what it knew last; null if it knew nothing. */
+export type Exclusion =
+  /** Another member has confirmed the removal. */
+  | {
+      readonly kind: 'removed';
+      readonly cluster: ClusterReport | null;
+      /**
+       * Its own state still has it as a voter. It may then be an old copy that formed a quorum with others of its kind, and
+       * has writes that the cluster lacks.
+       */
+      readonly mayHaveOwnWrites?: boolean;
+    }
+  /** The member was not removed, but this directory is not the one that the cluster uses. */
+  | { readonly kind: 'set-aside'; readonly cluster: ClusterReport | null; readonly reason: string };
+
 /** Why a mode has ended. */
 export type ModeEnd =
   | { readonly kind: 'stopped' }
   /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
   | { readonly kind: 'failed'; readonly error: unknown }
-  /** The member was removed from the cluster. `cluster` is what it knew last; null if it knew nothing. */
-  | {
-      readonly kind: 'removed';
-      readonly cluster: ClusterReport | null;
-      /** Set if it was not removed, but its data directory has no place in the cluster. */
-      readonly reason?: string;
-    }
+  | Exclusion
   /** The member's data directory is an older copy of itself. It must be opened again as such. */
   | { readonly kind: 'rolled-back'; readonly forgotten: string }
   /** The member's state on disk was marked as damaged, or replaced. The member must be opened again. */

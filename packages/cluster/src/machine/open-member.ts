@@ -12,11 +12,11 @@ import { startMember } from '../member/start-member.js';
 import { Tasks } from '../member/tasks.js';
 import { explainStandBy } from '../peers/identity-messages.js';
 import { Rejections } from '../peers/rejection.js';
-import type { ClusterReport } from '../records/member-view.js';
 import { hasLeft } from '../tables/has-left.js';
 import { clusterReport, type MemberState } from '../tables/member-state.js';
 import type { MachineHost, MemberHost } from './host.js';
 import type { MemberMode } from './member-mode.js';
+import type { Exclusion } from './mode.js';
 
 /** The reason for a start within a running process; both are null at the start of the process. */
 export interface StartContext {
@@ -26,13 +26,7 @@ export interface StartContext {
   readonly rolledBack: string | null;
 }
 
-/** Both its own state and another member say that it was removed; or, with `reason`, it runs on a copy. */
-interface Removal {
-  readonly kind: 'removed';
-  readonly cluster: ClusterReport | null;
-  readonly memberId: number;
-  readonly reason?: string;
-}
+type ExcludedMember = Exclusion & { readonly memberId: number };
 
 type Host<Mode extends MemberMode> = Pick<MachineHost<Mode>, 'prepareMember' | 'newDecider'>;
 
@@ -41,7 +35,7 @@ export async function openMember<Mode extends MemberMode>(
   machine: LocalMachine,
   machineHost: Host<Mode>,
   { activation, rolledBack }: StartContext,
-): Promise<Mode | Removal | StandbyPlan | Wait> {
+): Promise<Mode | ExcludedMember | StandbyPlan | Wait> {
   const { disk, options } = machine;
   const { dataDir } = options;
   await finishReplacement(dataDir, disk);
@@ -69,7 +63,7 @@ async function start<Mode extends MemberMode>(
   check: StartCheck,
   plan: MemberPlan | null,
   rolledBack: string | null,
-): Promise<Mode | Removal> {
+): Promise<Mode | ExcludedMember> {
   let syncs = 0;
   const wal: WalLevelDeps = {
     directory: dataDirectoryOf(machine.options.dataDir).wal,
@@ -87,8 +81,8 @@ async function start<Mode extends MemberMode>(
     const opened = created ?? (await resumeLog(machine, log, rolledBack, () => host.checkIds?.(log.identity)));
     const state = await host.openState(opened);
     close = () => state.close().finally(() => closeLog(log));
-    const removal = await findRemoval(opened, state, check);
-    if (removal !== null) return close().then(() => removal);
+    const excluded = await findExclusion(opened, state, check);
+    if (excluded !== null) return close().then(() => excluded);
 
     const { address } = check;
     const rejections = new Rejections();
@@ -115,11 +109,11 @@ async function start<Mode extends MemberMode>(
   }
 }
 
-async function findRemoval(
+async function findExclusion(
   { log, plan, isUnlisted }: OpenedLog,
   state: MemberState,
   check: StartCheck,
-): Promise<Removal | null> {
+): Promise<ExcludedMember | null> {
   const { memberId, clusterId } = log.identity;
   // Unless another member confirms the removal, those that stay may still need this vote: see `MemberRejection`.
   if (hasLeft(memberId, state) && isUnlisted) {
@@ -127,5 +121,5 @@ async function findRemoval(
     return { kind: 'removed', cluster: report && { ...report, founders: plan.founders ?? {} }, memberId };
   }
   const original = await check.beforeStart(log, state, plan);
-  return original ? { kind: 'removed', cluster: original.report, memberId, reason: explainStandBy(original) } : null;
+  return original ? { kind: 'set-aside', cluster: original.report, memberId, reason: explainStandBy(original) } : null;
 }

@@ -16,7 +16,7 @@ import { type BootstrapMode, waitToBootstrap } from './bootstrap-mode.js';
 import type { MachineHost } from './host.js';
 import { type Departure, type LeaveOptions, leaveCluster, type Membership } from './leave.js';
 import type { MemberMode } from './member-mode.js';
-import type { ClusterChange, ModeEnd } from './mode.js';
+import type { ClusterChange, Exclusion, ModeEnd } from './mode.js';
 import { openMember, type StartContext } from './open-member.js';
 import { openStandby, type StandbyMode } from './standby-mode.js';
 
@@ -113,13 +113,14 @@ export class Machine<Member extends MemberMode, Standby extends StandbyMode = St
     for (let mode = this.mode; mode !== null; mode = this.mode) {
       const end = await mode.ended;
       this.#mode = null;
-      this.#wasMember = mode.kind === 'peer' && end.kind !== 'removed';
+      const isExcluded = end.kind === 'removed' || end.kind === 'set-aside';
+      this.#wasMember = mode.kind === 'peer' && !isExcluded;
       if (end.kind === 'failed') return end;
-      if (end.kind === 'removed' && mode.kind === 'peer' && mode.isAskedToLeave()) {
-        await this.#setAside(mode.memberId, end.cluster, end.reason === undefined);
+      if (isExcluded && mode.kind === 'peer' && mode.isAskedToLeave()) {
+        await this.#setAside(mode.memberId, end.cluster, isRedundant(end));
         return { kind: 'left' };
       }
-      if (mode.kind === 'peer') kind = end.kind === 'removed' ? 'removed' : 'stopped';
+      if (mode.kind === 'peer') kind = isExcluded ? 'removed' : 'stopped';
       if (!this.#isStopping) await this.#openNext(end, mode.memberId);
     }
     return { kind };
@@ -132,14 +133,14 @@ export class Machine<Member extends MemberMode, Standby extends StandbyMode = St
     if (end.kind === 'activated') return this.#open({ ...FROM_DISK, activation: end.plan });
     if (end.kind === 'damaged' || end.kind === 'exists') return this.#open(FROM_DISK);
     if (end.kind === 'rolled-back') return this.#open({ ...FROM_DISK, rolledBack: end.forgotten });
-    if (end.kind !== 'removed' || (this.#host.refuseRemoved && end.reason === undefined)) return;
-    return this.#standByAfter(memberId, end.cluster, end.reason);
+    if (end.kind === 'set-aside' || (end.kind === 'removed' && !this.#host.refuseRemoved))
+      return this.#standByAfter(memberId, end);
   }
 
   /** Each step is atomic. After a crash between two, the machine is still in its former cluster, and decides again. */
   async #changeCluster(change: ClusterChange, memberId: number): Promise<void> {
     if (change.kind === 'yield') {
-      if (memberId !== 0) return this.#standByAfter(memberId, change.cluster, change.reason);
+      if (memberId !== 0) return this.#standByAfter(memberId, { ...change, kind: 'set-aside' });
       await this.#newRegistration(change.cluster);
       return this.#standBy(change.cluster, false);
     }
@@ -161,8 +162,10 @@ export class Machine<Member extends MemberMode, Standby extends StandbyMode = St
       case 'wait':
         return this.#begin(await waitToBootstrap(this.#local, this.#host, opened));
       case 'removed':
-        if (refuseRemoved && opened.reason === undefined) throw refuseRemoved(opened.memberId);
-        return this.#standByAfter(opened.memberId, opened.cluster, opened.reason);
+        if (refuseRemoved) throw refuseRemoved(opened.memberId);
+        return this.#standByAfter(opened.memberId, opened);
+      case 'set-aside':
+        return this.#standByAfter(opened.memberId, opened);
     }
   }
 
@@ -178,10 +181,11 @@ export class Machine<Member extends MemberMode, Standby extends StandbyMode = St
     this.#begin(mode);
   }
 
-  async #standByAfter(memberId: number, cluster: ClusterReport | null, reason: string | undefined): Promise<void> {
-    const directory = await this.#setAside(memberId, cluster, reason === undefined);
-    const cause = reason ?? `member ${formatId(memberId)} was removed from the cluster`;
-    const level = reason === undefined ? 'info' : 'warn';
+  async #standByAfter(memberId: number, why: Exclusion): Promise<void> {
+    const { cluster } = why;
+    const directory = await this.#setAside(memberId, cluster, isRedundant(why));
+    const cause = why.kind === 'removed' ? `member ${formatId(memberId)} was removed from the cluster` : why.reason;
+    const level = why.kind === 'removed' ? 'info' : 'warn';
     this.#shared.logger[level]({ directory }, `${cause}; its data is set aside, and this machine stands by`);
     await this.#standBy(cluster, true);
   }
@@ -200,10 +204,10 @@ export class Machine<Member extends MemberMode, Standby extends StandbyMode = St
   }
 
   /** The standby file is written first: after a crash before the log is archived there are both, and the log counts. */
-  async #setAside(memberId: number, cluster: ClusterReport | null, wasRemoved: boolean): Promise<string> {
+  async #setAside(memberId: number, cluster: ClusterReport | null, hasReceipt: boolean): Promise<string> {
     this.#assertBetweenModes(`set the data of member ${formatId(memberId)} aside`);
     await this.#newRegistration(cluster);
-    return this.#shared.setAside.add(memberId, wasRemoved ? cluster : null);
+    return this.#shared.setAside.add(memberId, hasReceipt ? cluster : null);
   }
 
   #newRegistration(cluster: ClusterReport | null): Promise<void> {
@@ -220,4 +224,9 @@ export class Machine<Member extends MemberMode, Standby extends StandbyMode = St
       `cannot ${step} while the port answers as ${backend?.memberId ?? 'a standby'}`,
     );
   }
+}
+
+/** Whether the cluster is known to have every write that the member has acknowledged. */
+function isRedundant(why: Exclusion): boolean {
+  return why.kind === 'removed' && !why.mayHaveOwnWrites;
 }

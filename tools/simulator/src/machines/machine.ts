@@ -230,7 +230,7 @@ export class Machine extends BaseMachine<RunningServer> {
     member.node.on('leader-change', (change) => this.fleet.emit('leader', change));
     member.node.on('conf-change', ({ confState }) => this.fleet.emit('configuration', this, confState));
     void mode.ended.then(({ kind }) => {
-      if (kind === 'removed') this.fleet.emit('leaves', member.id);
+      if (kind === 'removed' || kind === 'set-aside') this.fleet.emit('leaves', member.id);
       this.applied = member.state.applied;
       this.peer = null;
       this.awaySinceMs ??= this.fleet.clock.now;
