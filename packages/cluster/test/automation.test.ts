@@ -259,6 +259,75 @@ describe("an operator's command", () => {
   });
 });
 
+describe('a recorded size', () => {
+  const recorded = (voters: number) => ({ activeSize: voters, activeSizeBy: 'automation', paused: true }) as const;
+  const withSize = (voters: number) =>
+    lead({ voters, learners: [recordOf(8), recordOf(9)], policy: recorded(voters) }, 11_000);
+
+  /** Every proposal after the first `count` fails, until the returned function is called. */
+  function failAfter(count: number, { member, node }: Awaited<ReturnType<typeof lead>>): () => void {
+    let left = count;
+    const limited =
+      <Args extends unknown[], Result>(propose: (...args: Args) => Promise<Result>) =>
+      (...args: Args) =>
+        left-- > 0 ? propose(...args) : Promise.reject(new Error('crashed'));
+    member.changeTable = limited(member.changeTable);
+    node.changeMembership = limited(node.changeMembership.bind(node));
+    return () => {
+      left = Number.POSITIVE_INFINITY;
+    };
+  }
+
+  describe.each<[string, Step, number]>([
+    ['removal', ({ commands }) => commands.remove(4, CALL), 3],
+    ['demotion', ({ commands }) => commands.demote(4, CALL), 3],
+    ['drain', ({ commands }) => commands.drain(4, true, CALL), 3],
+    ['promotion', ({ commands }) => commands.promote(8, CALL), 5],
+  ])('agrees with the voters if a %s', (_, command, size) => {
+    it.each([1, 2, 3])('loses its leader after %i entries', async (entries) => {
+      const leader = await withSize(4);
+      const { node, state } = leader;
+      const recover = failAfter(entries, leader);
+      await Promise.allSettled([command(leader)]);
+      recover();
+      node.elect(1);
+      await pass(1000);
+      const staying = state.confState.voters.filter((id) => !state.ladder.isDraining(id)).length;
+      expect([staying, state.ladder.policyFields]).toEqual([entries > 1 ? size : 4, recorded(staying)]);
+    });
+  });
+
+  it('counts each of several commands that arrive together', async () => {
+    const { commands, policy } = await withSize(3);
+    await Promise.all([commands.promote(8, CALL), commands.promote(9, CALL), commands.remove(2, CALL)]);
+    expect(policy.policy.activeSize).toBe(4);
+  });
+
+  it('follows a change that is committed after its command has timed out', async () => {
+    const { node, commands, policy } = await withSize(4);
+    vi.spyOn(node, 'changeMembership').mockImplementationOnce(() => {
+      node.appliedIndex -= 1;
+      return Promise.reject(new RaftNodeError('timeout', 'late'));
+    });
+    await expect(commands.remove(4, CALL)).rejects.toThrow('late');
+    expect(await outcomeAfter(2000, commands.promote(8, { timeoutMs: 500 }))).toMatchObject({ outcome: 'not-applied' });
+    await node.remove(4);
+    node.appliedIndex += 1;
+    await pass(1000);
+    expect(policy.policy.activeSize).toBe(3);
+  });
+
+  it('that a leader of an earlier release has changed since the command is kept', async () => {
+    const leader = await withSize(4);
+    const recover = failAfter(2, leader);
+    await leader.commands.remove(4, CALL);
+    leader.state.ladder.setPolicy({ version: null, set: { activeSize: 5 }, reset: [] });
+    recover();
+    await pass(1000);
+    expect(leader.state.ladder.policyFields).toEqual(recorded(5));
+  });
+});
+
 describe('a request to leave', () => {
   it('is refused for the last voter', async () => {
     await expect(leave(await lead({ voters: 1 }), 1)).rejects.toMatchObject({ reason: 'last-voter' });
@@ -325,7 +394,11 @@ describe('the policy', () => {
     const { member, state } = await scriptedMember({
       policy: { paused: true, activeSize: 3, activeSizeBy: 'automation' },
     });
-    await new PolicyChanges(member, new CurrentPolicy(member)).setPolicy(['activeSize=5'], null, CALL);
+    await new PolicyChanges(member, new CurrentPolicy(member), { run: (_, command) => command() }).setPolicy(
+      ['activeSize=5'],
+      null,
+      CALL,
+    );
     expect(state.ladder.policyFields).toEqual({ paused: true, activeSize: 5 });
   });
 

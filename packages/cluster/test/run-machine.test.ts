@@ -65,6 +65,15 @@ describe('data that is set aside', () => {
     expect((await voter.start()).replica.status().role).toBe('standby');
   });
 
+  it('has no receipt if the member was still a voter by its own log', async () => {
+    const { voter, learner, mode } = await voterAndLearner();
+    await vi.waitFor(() => voter.replica.members.promote(learner.url), 20_000);
+    await learner.becomes('voter');
+    mode.rejected('removed');
+    await standsBy(learner);
+    expect(await receiptsOf(learner)).toEqual([false]);
+  });
+
   it('has no receipt only because the member was asked to leave', async () => {
     const { voter, mode } = await onlyVoter();
     vi.spyOn(mode, 'isAskedToLeave').mockReturnValue(true);

@@ -25,6 +25,7 @@ class ScriptedNode extends EventEmitter {
   leader = 1;
   term = 3;
   fault = 0;
+  appliedIndex = 9000;
   /** How each member differs from a healthy one, by id. */
   peers: Record<number, Partial<PeerProgress>> = {};
   /** How the status differs from that of an established leader. */

@@ -74,7 +74,16 @@ describe('adding', () => {
 });
 
 describe('removing', () => {
-  const joining = (id: number): MemberView => learner(id, { promotion: 'join' });
+  const joining = (id: number): MemberView => learner(id, { promotion: 'join', ...UNSTARTED });
+
+  it('a voter beside learners that are in sync is allowed only if the other voters are a quorum', () => {
+    const inSync = [4, 5].map((id) => learner(id, { promotion: 'join' }));
+    const behind = inSync.map((one) => ({ ...one, track: { ...one.track, closeSinceMs: null } }));
+    const isAllowed = (members: MemberView[]) => checkRemoveMember(view(members), 1).ok;
+    expect(isAllowed([...TRIO, ...inSync])).toBe(true);
+    expect(isAllowed([...TRIO, ...behind])).toBe(false);
+    expect(isAllowed([voter(1), voter(2), voter(3, DOWN), ...inSync])).toBe(false);
+  });
 
   it.each<[string, MemberView[], string]>([
     ['the only voter', [voter(1)], `last-voter: ${n(1)} is the only voter`],

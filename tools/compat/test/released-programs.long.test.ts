@@ -26,6 +26,10 @@ const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
   ],
   // It reads sources.
   'packages/client/test/types.test.ts': ['the package exports the type of every response'],
+  // Learners that are in sync do not block a removal.
+  'packages/membership/test/command-refusals.test.ts': [
+    'a voter beside two that are joining is refused with the reason',
+  ],
   // A wiped voter has its place recorded while the size is `auto`.
   'packages/membership/test/failover.test.ts': [
     'is removed after failoverAfter if its machine is back without its data, even if it is one of three',

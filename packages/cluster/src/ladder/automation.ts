@@ -3,6 +3,7 @@
 import { pickTransferTarget } from '@understudy/membership';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import { nameById } from '../member/member-name.js';
+import { CommandQueue } from './command-queue.js';
 import type { CurrentPolicy } from './current-policy.js';
 import { Departures } from './departures.js';
 import { type ExecutorDeps, LadderExecutor, type MachineInspector } from './executor.js';
@@ -24,12 +25,13 @@ export function startAutomation<Inspector extends MachineInspector>(
 ): Automation<TimeLimit, Inspector> {
   const { member, policy, replicaSet } = deps;
   const executor = new LadderExecutor(deps);
+  const queue = new CommandQueue(member, executor);
   handOverWhenSlow(member, executor, policy);
   return {
     policy,
-    changes: new PolicyChanges(member, policy, replicaSet),
+    changes: new PolicyChanges(member, policy, queue, replicaSet),
     executor,
-    commands: new MemberCommands({ member, policy, executor }),
+    commands: new MemberCommands({ member, policy, executor, queue }),
     departures: new Departures(member, policy, executor),
   };
 }

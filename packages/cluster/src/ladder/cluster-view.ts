@@ -105,6 +105,7 @@ export function clusterView(
       replicaSet === undefined ? standbys : standbys.map((one) => ({ ...one, ordinal: replicaSet.ordinalOf(one) })),
     removals: state.ladder.removals.map(({ atMs, memberIds }) => ({ atMs: nowMs - ageMs(atMs), memberIds })),
     exemptsLost: true,
+    negligibleLag: policy.promoteMaxLag,
     alarms,
     replicas: replicasOf(replicaSet),
   };

@@ -185,7 +185,7 @@ async function run(deps: ExecuteActionDeps, action: Action): Promise<number> {
 }
 
 /** Records a size that no operator has set. Rejects if another change of the policy comes first. */
-export async function setActiveSize(member: LocalMember, size: number): Promise<void> {
+async function setActiveSize(member: LocalMember, size: number): Promise<void> {
   const { policyVersion } = member.state.ladder;
   const set = { activeSize: size, activeSizeBy: 'automation' };
   const outcome = await member.changeTable('setPolicy', { version: policyVersion, set, reset: [] });

@@ -25,6 +25,7 @@ import type { CurrentPolicy } from './current-policy.js';
 import { DecisionLog, type LadderObserver } from './decision-log.js';
 import { Alarms, executeAction } from './execute-action.js';
 import { HealthHistory } from './health-history.js';
+import { hasPendingSize } from './pending-size.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
 
 /** The number of observations in an election timeout: it limits how late an unreachable member is noticed. */
@@ -106,10 +107,10 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   }
 
   /** Proposes nothing during a command of several entries, so that no plan acts on half of it. */
-  async suspendDuring(command: () => Promise<void>): Promise<void> {
+  async suspendDuring<T>(command: () => Promise<T>): Promise<T> {
     this.#suspensions += 1;
     try {
-      await command();
+      return await command();
     } finally {
       this.#suspensions -= 1;
       this.poke();
@@ -140,6 +141,10 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   /** The plan under this policy. */
   plan(policy: Policy = this.#deps.policy.policy): Plan {
     return plan(this.view(policy), policy, performance.now());
+  }
+
+  get #isSuspended(): boolean {
+    return this.#suspensions > 0 || hasPendingSize(this.#deps.member.state.ladder);
   }
 
   #observeSafely(): void {
@@ -227,7 +232,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     const alarms = countBy(this.#alarms.list, ({ alarm }) => alarm);
     metrics?.planned({ slack: now.slack, holds: countBy(now.holds, ({ reason }) => reason), alarms });
     if (now.nextCheckAtMs !== null) this.#planAt(Math.max(now.nextCheckAtMs, performance.now() + PAUSE_MS));
-    if (now.actions.length === 0 || this.#suspensions > 0) return;
+    if (now.actions.length === 0 || this.#isSuspended) return;
     if (performance.now() < this.#notBeforeMs) {
       this.#planAt(this.#notBeforeMs);
       return;
@@ -245,7 +250,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   async #act(actions: readonly Action[], commands: number): Promise<void> {
     const { member, policy, standbys } = this.#deps;
     const check = (id: number): CheckResult => checkPromote(this.view(), id, policy.policy);
-    const isSuspended = (): boolean => this.#suspensions > 0;
+    const isSuspended = (): boolean => this.#isSuspended;
     const deps = { member, alarms: this.#alarms, standbys, commands, isSuspended, checkPromote: check };
     for (const action of actions) {
       if (this.#stopped) return;

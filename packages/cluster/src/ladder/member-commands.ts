@@ -16,28 +16,29 @@ import {
   checkPromote,
   checkRemoveMember,
   checkReplace,
-  checkReplaceByStandby,
   checkTransfer,
   checkUpdate,
   type MemberRole,
   pickTransferTarget,
   type RefusalReason,
 } from '@understudy/membership';
-import { type SizingCommand, sizeAfter } from '@understudy/membership/internal';
+import { checkReplaceBySpare, type SizingCommand, sizeAfter } from '@understudy/membership/internal';
 import { RaftNodeError } from '@understudy/raft-node';
 import { withTimeout } from '@understudy/waiting';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import { formatId } from '../records/member-id.js';
 import type { MemberRecord } from '../records/member-record.js';
 import { unknownMember } from '../runtime/errors.js';
+import type { CommandQueue } from './command-queue.js';
 import type { CurrentPolicy } from './current-policy.js';
-import { setActiveSize } from './execute-action.js';
 import type { LadderExecutor } from './executor.js';
 import { type NewMember, type OperatorCommand, operatorChange } from './operator-change.js';
 import { SYSTEM_ID_AND_CLOCK, unusedId } from './planned-change.js';
 
 /** How long a command waits for a change that is under way, unless its caller has less time. */
 const WAIT_MS = 5000;
+
+type Check = (view: ClusterView) => CheckResult;
 
 /** A check refused the command. */
 export class RefusedChange extends Error {
@@ -53,7 +54,8 @@ export class RefusedChange extends Error {
 export interface MemberCommandsDeps {
   readonly member: LocalMember;
   readonly policy: CurrentPolicy;
-  readonly executor: Pick<LadderExecutor, 'view' | 'suspendDuring' | 'decisions'>;
+  readonly executor: Pick<LadderExecutor, 'view'>;
+  readonly queue: CommandQueue;
 }
 
 export class MemberCommands<Call extends TimeLimit = TimeLimit> {
@@ -67,9 +69,9 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
 
   /** The id of the new member. */
   async add(given: NewMember, call: Call): Promise<number> {
-    const { member, policy } = this.#deps;
+    const { member, policy, queue } = this.#deps;
     const id = unusedId(member.state.members, SYSTEM_ID_AND_CLOCK);
-    await this.#attempt(call, async () => {
+    const add = async (): Promise<void> => {
       const { role, peerUrls, replaces = 0 } = given;
       this.#validate((view) =>
         replaces === 0
@@ -77,17 +79,13 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
           : checkReplace(view, { id, peerUrls, replaces }, policy.policy),
       );
       await this.#change({ ...given, type: 'add', id, addedAtMs: Date.now() }, call);
-    });
+    };
+    await this.#attempt(call, given.role === 'voter' ? () => queue.run(call, add) : add);
     return id;
   }
 
   remove(id: number, call: Call): Promise<void> {
-    return this.#attempt(call, async () => {
-      this.#requireMember(id);
-      this.#validate((view) => checkRemoveMember(view, id, this.#options));
-      if (id === this.#deps.member.id) await this.#handOver();
-      await this.#withSize('remove', id, () => this.#change({ type: 'remove', id }, call));
-    });
+    return this.#changeVote('remove', id, call, (view) => checkRemoveMember(view, id, this.#options));
   }
 
   update(id: number, peerUrls: readonly string[], call: Call): Promise<void> {
@@ -99,23 +97,14 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   }
 
   promote(id: number, call: Call): Promise<void> {
-    return this.#attempt(call, async () => {
-      const { policy } = this.#deps;
-      this.#requireMember(id);
-      this.#validate((view) => checkPromote(view, id, policy.policy, this.#options));
-      await this.#change({ type: 'promote', id }, call);
-    });
+    const { policy } = this.#deps;
+    return this.#changeVote('promote', id, call, (view) => checkPromote(view, id, policy.policy, this.#options));
   }
 
   /** The voter stays as a learner that only a command promotes. */
   demote(id: number, call: Call): Promise<void> {
-    return this.#attempt(call, async () => {
-      this.#requireMember(id);
-      // Demoting a voter removes a vote, exactly as removing the voter does.
-      this.#validate((view) => checkRemoveMember(view, id, this.#options));
-      if (id === this.#deps.member.id) await this.#handOver();
-      await this.#withSize('remove', id, () => this.#change({ type: 'demote', id }, call));
-    });
+    // Demoting a voter removes a vote, exactly as removing the voter does.
+    return this.#changeVote('demote', id, call, (view) => checkRemoveMember(view, id, this.#options));
   }
 
   /** Adds a learner that replaces a voter: it is promoted when it is in sync, and then the voter is removed. */
@@ -125,19 +114,27 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   }
 
   /** Replaces a voter by a standby or by an existing learner. */
-  async replaceByStandby(id: number, call: Call): Promise<void> {
-    this.#requireMember(id);
-    this.#validate((view) => checkReplaceByStandby(view, id, this.#deps.policy.policy));
-    this.#validate((view) => checkDrain(view, id, this.#deps.policy.policy));
-    await this.#markDraining(id, true, call);
+  replaceByStandby(id: number, call: Call): Promise<void> {
+    const { policy, queue } = this.#deps;
+    return queue.run(call, async () => {
+      this.#requireMember(id);
+      this.#validate((view) => checkReplaceBySpare(view, id, policy.policy));
+      this.#validate((view) => checkDrain(view, id, policy.policy));
+      await this.#markDraining(id, true, call);
+    });
   }
 
   /** Marks a member to be replaced and removed automatically, or removes the mark. */
-  async drain(id: number, draining: boolean, call: Call): Promise<void> {
-    const { policy } = this.#deps;
-    this.#requireMember(id);
-    this.#validate((view) => (draining ? checkDrain(view, id, policy.policy) : checkDrainCancel(view, id)));
-    await this.#withSize(draining ? 'drain' : 'cancel-drain', id, () => this.#markDraining(id, draining, call));
+  drain(id: number, draining: boolean, call: Call): Promise<void> {
+    const { policy, queue } = this.#deps;
+    const check: Check = (view) => (draining ? checkDrain(view, id, policy.policy) : checkDrainCancel(view, id));
+    return queue.run(call, async () => {
+      this.#requireMember(id);
+      this.#validate(check);
+      await this.#withSize(draining ? 'drain' : 'cancel-drain', id, check, () =>
+        this.#markDraining(id, draining, call),
+      );
+    });
   }
 
   /** Rejects if leadership must not go to this voter. A link of a voter that has just started gets time to come up. */
@@ -212,33 +209,35 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     await this.#deps.member.node.readBarrier({ timeoutMs }).catch(() => undefined);
   }
 
-  /**
-   * Makes the change, and the change of the size that follows from it. A size is raised first and lowered last: if the
-   * leader fails in between, the size is one too high, which costs no voter.
-   */
-  #withSize(command: SizingCommand, id: number, change: () => Promise<void>): Promise<void> {
-    const { member, policy, executor } = this.#deps;
-    const before = executor.view();
-    const resize = async (): Promise<void> => {
-      const size = sizeAfter(before, policy.policy, command, id);
-      if (size === undefined) return;
-      await setActiveSize(member, size);
-      const text = `set activeSize to ${size}: it follows an operator's command`;
-      const result = { outcome: 'done', detail: '', configIndex: 0 } as const;
-      executor.decisions.add({ timeMs: Date.now(), term: before.term, type: 'fix-active-size', text, ...result });
-    };
-    return executor.suspendDuring(async () => {
-      if (command === 'cancel-drain') return resize().then(change);
-      await change();
-      await resize().catch((err: unknown) =>
-        member.logger.warn({ err }, `activeSize may not have been lowered; check it, and use ${member.advice.setSize}`),
-      );
+  #changeVote(type: 'promote' | 'demote' | 'remove', id: number, call: Call, check: Check): Promise<void> {
+    const { member, queue } = this.#deps;
+    return this.#attempt(call, () =>
+      queue.run(call, async () => {
+        this.#throwIfJoint();
+        this.#requireMember(id);
+        this.#validate(check);
+        if (id === member.id) await this.#handOver();
+        await this.#withSize(type, id, check, () => this.#change({ type, id }, call));
+      }),
+    );
+  }
+
+  /** Makes the change together with the change of the size that follows from it. `check` is repeated after a wait. */
+  #withSize(command: SizingCommand, id: number, check: Check, change: () => Promise<void>): Promise<void> {
+    const { policy, executor, queue } = this.#deps;
+    const size = sizeAfter(executor.view(), policy.policy, command, id);
+    if (size === undefined) return change();
+    return queue.withSize({ command, id, size }, () => {
+      this.#validate(check);
+      return change();
     });
   }
 
   async #markDraining(id: number, draining: boolean, call: Call): Promise<void> {
     const { member } = this.#deps;
-    const outcome = await member.changeTable('setDrain', { id, draining }, call);
+    // A later leader may have dropped the pending size, so the entry must not be forwarded to it.
+    const inThisTerm = { ...call, leaderTerm: member.node.term };
+    const outcome = await member.changeTable('setDrain', { id, draining }, inThisTerm);
     if (!outcome.ok) throw member.convertError(unknownMember(formatId(id)));
   }
 
@@ -248,7 +247,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     await node.changeMembership(operatorChange(command, state), options);
   }
 
-  #validate(check: (view: ClusterView) => CheckResult): void {
+  #validate(check: Check): void {
     const result = check(this.#deps.executor.view());
     if (result.ok) return;
     this.#deps.member.logger.info({ reason: result.reason }, `refused a change of members: ${result.text}`);

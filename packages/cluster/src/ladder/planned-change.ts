@@ -92,12 +92,15 @@ function spare(demoted: MemberRecord): MemberRecord {
 function swap({ promoteId, demoteId }: SwapAction, tables: ClusterTables): ConfChange {
   const demoted = recordOf(tables, demoteId);
   const { pinnedAtVersion } = demoted;
+  // This tells a late replacement that its place is taken.
+  const isBeingReplaced = tables.members.list().some((other) => takesPlaceOf(other, { id: demoteId, draining: false }));
+  const place = { pinnedAtVersion, ...(isBeingReplaced && { replaces: demoteId }) };
   return changeOf(
     [
       { type: ConfChangeType.AddNode, nodeId: promoteId },
       { type: ConfChangeType.AddLearnerNode, nodeId: demoteId },
     ],
-    { members: [{ ...recordOf(tables, promoteId), pinnedAtVersion }, spare(demoted)] },
+    { members: [{ ...recordOf(tables, promoteId), ...place }, spare(demoted)] },
   );
 }
 

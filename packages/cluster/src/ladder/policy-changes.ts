@@ -4,6 +4,7 @@ import { formatPolicySettings, type Policy, type PolicySettings } from '@underst
 import type { SparePolicy } from '@understudy/membership/internal';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import type { SetPolicy } from '../records/ladder-requests.js';
+import type { CommandQueue } from './command-queue.js';
 import { type CurrentPolicy, storedSettings } from './current-policy.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
 
@@ -17,11 +18,13 @@ const ATTEMPTS = 5;
 export class PolicyChanges<Call extends TimeLimit = TimeLimit> {
   readonly #member: LocalMember;
   readonly #policy: CurrentPolicy;
+  readonly #queue: Pick<CommandQueue, 'run'>;
   readonly #replicaSet: ReplicaSet | undefined;
 
-  constructor(member: LocalMember, policy: CurrentPolicy, replicaSet?: ReplicaSet) {
+  constructor(member: LocalMember, policy: CurrentPolicy, queue: Pick<CommandQueue, 'run'>, replicaSet?: ReplicaSet) {
     this.#member = member;
     this.#policy = policy;
+    this.#queue = queue;
     this.#replicaSet = replicaSet;
   }
 
@@ -30,12 +33,14 @@ export class PolicyChanges<Call extends TimeLimit = TimeLimit> {
    * the policy has another one.
    */
   setPolicy(words: readonly string[], version: number | null, call: Call): Promise<PolicyChange> {
-    return this.#change(words, version, call);
+    return this.#queue.run(call, () => this.#change(words, version, call));
   }
 
   /** The same for values, including `spareLearners`, which has no text form. */
   setValues(settings: Partial<SparePolicy>, call: Call): Promise<PolicyChange> {
-    return this.#change(formatPolicySettings(settings), null, call, settings.spareLearners);
+    return this.#queue.run(call, () =>
+      this.#change(formatPolicySettings(settings), null, call, settings.spareLearners),
+    );
   }
 
   async #change(
@@ -59,7 +64,10 @@ export class PolicyChanges<Call extends TimeLimit = TimeLimit> {
       const { activeSizeBy: _fixed, ...byOperator } = tried.settings;
       const parsed = sized ? byOperator : tried.settings;
       const after = spareLearners === undefined ? parsed : storedSettings({ ...parsed, spareLearners });
-      const request = { version: now, ...difference(before, after, now === 0) };
+      const { set, reset } = difference(before, after, now === 0);
+      // Even an unchanged size is written, which ends the protection of voters that were promoted beyond it.
+      const size = sized && after.activeSize !== undefined && { activeSize: after.activeSize };
+      const request = { version: now, set: { ...set, ...size }, reset };
       const outcome = await this.#member.changeTable('setPolicy', request, call);
       if (outcome.ok) return { ok: true };
       if (attempt === ATTEMPTS) return otherVersion(this.#policy.version, now);

@@ -3,7 +3,7 @@
  * never. Any other voter must pass etcd's strict check: the voters that are left and have started must be a quorum,
  * and, if the removed one answers, so must those that are left, answer and reach each other.
  *
- * A learner that was added to vote counts as a voter that does not answer yet, as its operator expects. Otherwise an
+ * A learner that was added to vote counts as a voter that does not answer, until it is in sync. Otherwise an
  * operator could add a member, remove the last healthy one beside it, and be left with neither.
  */
 import { ALLOWED, type CheckOptions, type CheckResult, refuse, STRICT } from '../rules/member-check.js';
@@ -42,7 +42,9 @@ export function checkRemoveMember(view: ClusterView, id: number, options: CheckO
 }
 
 function checkAnswering(view: ClusterView, member: MemberView, rest: readonly MemberView[]): CheckResult {
-  const pending = membersInRole(view, MemberRole.Learner).filter(({ promotion }) => promotion === 'join');
+  const pending = membersInRole(view, MemberRole.Learner).filter(
+    (learner) => learner.promotion === 'join' && !(countsNow(learner) && learner.track.closeSinceMs !== null),
+  );
   const voters = rest.length + pending.length;
   const quorum = quorumSize(voters);
   const answering = rest.filter(countsNow).length;

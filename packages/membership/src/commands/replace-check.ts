@@ -2,13 +2,13 @@
  * Checks whether an operator may replace this voter by a new member. The command only begins the replacement; the
  * planner finishes it by its own rules. So this only checks that the request makes sense.
  */
-import { takesPlaceOf } from '../planner/situation.js';
+import { assess, takesPlaceOf } from '../planner/situation.js';
 import type { Policy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
 import { checkAddMember } from './add-check.js';
 import { checkLeaving } from './drain-check.js';
-import { countSuccessors, whyNoSuccessor } from './successors.js';
+import { countJoining, countSuccessors, whyNoSuccessor } from './successors.js';
 
 export interface ReplaceRequest {
   /** The new member's id. */
@@ -42,6 +42,22 @@ export function checkReplaceByStandby(view: ClusterView, id: number, policy: Pol
   return refuse(
     'no-standby',
     `${who} has nobody to take its place: ${whyNoSuccessor(view, policy)}; name the peer URLs of the new machine`,
+  );
+}
+
+/** The same, and the voter's place must stay open. Otherwise the spare would not be used, and one voter fewer would remain. */
+export function checkReplaceBySpare(view: ClusterView, id: number, policy: Policy): CheckResult {
+  const check = checkReplaceByStandby(view, id, policy);
+  if (!check.ok) return check;
+  const members = view.members.map((one) => (one.id === id ? { ...one, draining: true } : one));
+  const { sized, followsCommands, staying, target } = assess({ ...view, members }, policy, 0);
+  // The leader is about to record the size.
+  const isRecordedNext = !sized && view.standbys.some(({ drained, untrusted }) => !drained && untrusted === undefined);
+  if (staying.length < target || isRecordedNext || (followsCommands && countJoining(view, policy) > 0)) return ALLOWED;
+  const who = describeMember(findMember(view, id) as MemberView);
+  return refuse(
+    'no-standby',
+    `no spare would take the place of ${who}, since activeSize is ${policy.activeSize}; set it to ${staying.length + 1} first, or drain the voter instead`,
   );
 }
 

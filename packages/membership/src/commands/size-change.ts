@@ -4,12 +4,11 @@
  */
 
 import { MAX_ACTIVE_SIZE } from '../planner/fix-size.js';
-import { assess, takesPlaceOf } from '../planner/situation.js';
+import { assess, replacedBy, takesPlaceOf } from '../planner/situation.js';
 import type { Policy } from '../policy/policy.js';
 import { type ClusterView, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
 
-/** A demotion counts as `remove`. */
-export type SizingCommand = 'remove' | 'drain' | 'cancel-drain';
+export type SizingCommand = 'promote' | 'demote' | 'remove' | 'drain' | 'cancel-drain';
 
 /** The size after the command on this member; undefined if it stays. `view` is from before the command. */
 export function sizeAfter(view: ClusterView, policy: Policy, command: SizingCommand, id: number): number | undefined {
@@ -17,6 +16,10 @@ export function sizeAfter(view: ClusterView, policy: Policy, command: SizingComm
   const member = findMember(view, id);
   if (!sized || !followsCommands || member === undefined || staying.length > target) return undefined;
   const isEven = target % 2 === 0;
+  if (command === 'promote') {
+    const needsPlace = !member.draining && replacedBy({ view }, member) === undefined;
+    return needsPlace && staying.length === target && target < MAX_ACTIVE_SIZE ? target + 1 : undefined;
+  }
   if (command === 'cancel-drain') {
     const hasNoPlace = staying.filter(({ replaces }) => replaces !== id).length === target;
     return member.role === MemberRole.Voter && member.draining && hasNoPlace && target < MAX_ACTIVE_SIZE
@@ -27,7 +30,7 @@ export function sizeAfter(view: ClusterView, policy: Policy, command: SizingComm
   if (member.draining || view.members.some((other) => takesPlaceOf(other, member))) return undefined;
   // An even size survives no more failures than the next lower one, so any voter takes its place along.
   const lowers = staying.includes(member)
-    ? isEven || (command === 'remove' && member.answers && target > 3)
+    ? isEven || (command !== 'drain' && member.answers && target > 3)
     : isEven && hasFailedOver(member) && staying.some(({ origin }) => origin === 'automation');
   return lowers ? target - 1 : undefined;
 }

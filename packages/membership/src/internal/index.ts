@@ -1,5 +1,6 @@
 /** For the other packages of Understudy. Any release may change these names. */
 
+export { checkReplaceBySpare } from '../commands/replace-check.js';
 export { type SizingCommand, sizeAfter } from '../commands/size-change.js';
 export { hasNamesake, memberArgument } from '../diagnosis/member-argument.js';
 export { lostProblem, sizeProblems, unstartedProblem } from '../diagnosis/waiting.js';

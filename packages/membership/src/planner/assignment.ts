@@ -7,13 +7,13 @@ import { shortfallRank } from '../fitness/shortfall.js';
 import { stallDueAt, waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { paceDueAt, paceOf } from '../rules/pace.js';
-import { lagOf, type MemberView } from '../view/cluster-view.js';
+import { lagRank, type MemberView } from '../view/cluster-view.js';
 import { isLost } from '../view/fault.js';
 import { isLeaver, ordinalRank } from '../view/replicas.js';
 import type { Hold } from './hold.js';
 import type { Need } from './need.js';
 import { compareRanks } from './over-size.js';
-import { holdLearner, joinsAnyway, triggersOf, whyUnfit } from './promotion.js';
+import { holdLearner, joinsAnyway, triggersOf, wantsOwnPlace, whyUnfit } from './promotion.js';
 import { replacedBy, type Situation } from './situation.js';
 import { ZoneSpread } from './zone-spread.js';
 
@@ -98,13 +98,15 @@ function rankFor(
     learner.replaces !== 0 && learner.replaces === need.forMemberId ? 0 : 1,
     isKeptFor(situation, learner, need) ? 0 : 1,
     readiness.get(learner.id) === undefined && !lacksPace(situation, learner, need) ? 0 : 1,
-    joinsAnyway(situation, learner) ? 0 : 1,
+    // An operator raises the size for a learner that waits to vote, not for a spare.
+    joinsAnyway(situation, learner) || (need.purpose === 'size' && wantsOwnPlace(situation, learner)) ? 0 : 1,
     shortfallRank(view, learner),
     // A failover learner can do nothing else, so it goes first and the others stay free.
     learner.promotion === 'failover' ? 0 : 1,
     zones.votersIn(learner.zone),
     ordinalRank(learner),
-    lagOf(view, learner),
+    lagRank(view, learner),
+    learner.addedAtMs,
     learner.id,
   ];
 }

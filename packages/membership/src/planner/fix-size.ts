@@ -10,7 +10,7 @@ import { isLeaver, sizeFor } from '../view/replicas.js';
 import type { Action } from './action.js';
 import type { Assignment, Readiness } from './assignment.js';
 import type { Hold } from './hold.js';
-import { isJoining } from './promotion.js';
+import { wantsOwnPlace } from './promotion.js';
 import { holdMember, type Situation, takesPlaceOf } from './situation.js';
 import { whyIneligible } from './standby-choice.js';
 import { stamp } from './step.js';
@@ -72,7 +72,7 @@ function raisedSize(
   if (staying.length > target) return { size: staying.length, why: 'an operator has added a voter' };
   const [first, second] = learners.filter(
     (one) =>
-      isJoining(situation, one) &&
+      wantsOwnPlace(situation, one) &&
       readiness.get(one.id) === undefined &&
       assignments.every(({ learner }) => learner !== one),
   );

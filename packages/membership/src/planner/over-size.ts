@@ -6,7 +6,7 @@
 import { isUndersized } from '../fitness/shortfall.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { countsNow, cutOffFrom, toleranceOf } from '../rules/quorum.js';
-import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
+import { describeMember, lagRank, type MemberView } from '../view/cluster-view.js';
 import { ordinalRank } from '../view/replicas.js';
 import type { Situation } from './situation.js';
 import { describeSize } from './size-text.js';
@@ -58,7 +58,8 @@ export function worstFirst(situation: Situation, voters: readonly MemberView[]):
     ...(areReplicas ? [-zones.votersIn(voter.zone), -ordinalRank(voter)] : []),
     voter.id === view.leaderId ? 1 : 0,
     -zones.votersIn(voter.zone),
-    -lagOf(view, voter),
+    -lagRank(view, voter),
+    -voter.addedAtMs,
     -voter.id,
   ];
   return voters

@@ -29,9 +29,18 @@ export function triggersOf(member: MemberView, policy: Policy): PromoteTriggers 
 
 /** Whether an operator added the learner as one more voter. */
 export function isJoining(situation: Situation, learner: MemberView): boolean {
+  const isOvertaken = learner.replaces !== 0 && situation.voters.some(({ replaces }) => replaces === learner.replaces);
   return (
-    triggersOf(learner, situation.policy).join && !learner.draining && replacedBy(situation, learner) === undefined
+    !isOvertaken &&
+    triggersOf(learner, situation.policy).join &&
+    !learner.draining &&
+    replacedBy(situation, learner) === undefined
   );
+}
+
+/** Whether the size has to rise for the learner. A replacement whose voter is gone only fills a free place. */
+export function wantsOwnPlace(situation: Situation, learner: MemberView): boolean {
+  return learner.replaces === 0 && isJoining(situation, learner);
 }
 
 /** Whether the learner gets a vote even if no place is free. */

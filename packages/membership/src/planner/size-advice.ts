@@ -1,7 +1,7 @@
 /** The values of `activeSize` that an operator would have to set, where the present one keeps machines from voting. */
 import type { Policy } from '../policy/policy.js';
 import type { ClusterView, MemberView } from '../view/cluster-view.js';
-import { isJoining } from './promotion.js';
+import { wantsOwnPlace } from './promotion.js';
 import { assess } from './situation.js';
 import { whyIneligible } from './standby-choice.js';
 
@@ -15,7 +15,7 @@ export function sizeToVote(view: ClusterView, policy: Policy, member: MemberView
   const situation = assess(view, policy, 0);
   const { followsCommands, learners, staying, target } = situation;
   const joining = learners
-    .filter((learner) => isJoining(situation, learner))
+    .filter((learner) => wantsOwnPlace(situation, learner))
     .sort((a, b) => Number(b.answers) - Number(a.answers) || a.addedAtMs - b.addedAtMs);
   const free = Math.max(0, target - staying.filter(({ answers }) => answers).length);
   const waits = !followsCommands && joining.slice(free).some(({ id }) => id === member.id);

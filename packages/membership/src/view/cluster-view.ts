@@ -179,6 +179,11 @@ export interface ClusterView {
   readonly removals: readonly PastRemoval[];
   /** If true, the removals of lost members neither count against `maxAutoRemovals` nor wait for it, unless it is 0. */
   readonly exemptsLost?: boolean;
+  /**
+   * A lag of up to this many entries does not decide between members, so that the planner's choice can be forecast under
+   * load. Default 0.
+   */
+  readonly negligibleLag?: number;
   /** The planner's alarms that are raised now. */
   readonly alarms: readonly RaisedAlarm[];
   /**
@@ -193,6 +198,11 @@ export interface ClusterView {
 /** Entries that the leader has and that are not durable at the member; never negative. */
 export function lagOf(view: ClusterView, member: MemberView): number {
   return Math.max(0, view.lastIndex - member.match);
+}
+
+/** The lag by which the planner chooses between members. */
+export function lagRank(view: ClusterView, member: MemberView): number {
+  return Math.max(lagOf(view, member), view.negligibleLag ?? 0);
 }
 
 /** The members in one role, by ascending id. */

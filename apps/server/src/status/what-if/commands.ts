@@ -14,11 +14,10 @@ import {
   checkPromote,
   checkRemoveMember,
   checkReplace,
-  checkReplaceByStandby,
   checkUpdate,
   pickTransferTarget,
 } from '@understudy/membership';
-import { type SizingCommand, sizeAfter } from '@understudy/membership/internal';
+import { checkReplaceBySpare, type SizingCommand, sizeAfter } from '@understudy/membership/internal';
 import type { WhatIfCommand } from '@understudy/protocol';
 import { canonicalPeerUrls } from '../../ladder/api/cluster-service.js';
 import { DEFAULT_LEAVE_MS } from '../../ladder/api/departure-service.js';
@@ -70,13 +69,13 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       withChange(handOver(model, id).model, operatorChange({ type: 'remove', id }, model.tables)),
     ),
   ),
-  promote: onMember((model, member, _command, options) => {
+  promote: sizing('promote', (model, member, _command, options) => {
     if (member.role === 'voter') return { ok: true, text: `${labelOf(member)} is a voter already`, model };
     return checked(checkPromote(model, member.id, model.policy, options), `${labelOf(member)} becomes a voter`, () =>
       withChange(model, operatorChange({ type: 'promote', id: member.id }, model.tables)),
     );
   }),
-  demote: sizing('remove', (model, { id, ...member }, _command, options) => {
+  demote: sizing('demote', (model, { id, ...member }, _command, options) => {
     if (member.role !== 'voter') return { ok: true, text: `${labelOf(member)} does not vote anyway`, model };
     const text = `${labelOf(member)} becomes a learner${handOver(model, id).text}`;
     return checked(checkRemoveMember(model, id, options), text, () =>
@@ -144,7 +143,7 @@ function add(model: Model, command: WhatIfCommand, options: CheckOptions): Tried
 }
 
 function replace(model: Model, old: ModelMember, command: WhatIfCommand): Tried {
-  if (command.peerUrls.length === 0) return drain(model, old, checkReplaceByStandby(model, old.id, model.policy));
+  if (command.peerUrls.length === 0) return drain(model, old, checkReplaceBySpare(model, old.id, model.policy));
   const machine = newcomer(model, command, '');
   const check = checkReplace(
     model,
