@@ -3,8 +3,8 @@ import { reportsIn } from '@understudy/cluster/internal/peers';
 import { NOT_LISTED, whyUnanswered } from './census.js';
 import { type Decision, type Situation, yieldTo } from './decision.js';
 import { decideWithoutLeader } from './lost-cluster.js';
-import { clusterOf, hasLeader } from './machines.js';
-import { checkClones, checkRivals } from './rivals.js';
+import { clusterOf, hasLeader, isAskedToYield } from './machines.js';
+import { awaitRequest, checkClones, checkRivals } from './rivals.js';
 
 /** Much longer than a standby takes to register, or a member to learn of its removal. */
 const STRANDED_MS = 15_000;
@@ -33,15 +33,16 @@ function decideByReports(situation: Situation): Decision {
 /** A machine that has followed a clone knows another history than the leader's, and has to join anew. */
 function checkStranded({ own, all, sightings, strandedForMs, isAutomatic }: Situation): Decision | null {
   const { clusterId, member } = own;
-  const mayGiveUp = isAutomatic || all.some(({ isRequested }) => isRequested);
-  if (strandedForMs < STRANDED_MS || (member !== null && !mayGiveUp)) return null;
+  if (strandedForMs < STRANDED_MS) return null;
   const leader = sightings.find((answer) => {
     if (answer.kind !== 'member' || answer.report.clusterId !== clusterId) return false;
     const { leaderId, members } = answer.report;
     const isServing = leaderId === answer.machine?.memberId && Boolean(answer.generation?.servingSinceMs);
     return isServing && !members.some(({ id }) => id === member?.id);
   });
-  return leader?.generation === undefined ? null : yieldTo(leader.generation);
+  if (leader?.generation === undefined) return null;
+  const mayGiveUp = member === null || isAutomatic || isAskedToYield(own, all);
+  return mayGiveUp ? yieldTo(leader.generation) : awaitRequest(leader.generation);
 }
 
 /** An only voter at a new address may run on an image, and so may any machine that it has not heard from. */

@@ -95,7 +95,9 @@ function tick(before: State, moment: Moment): State {
   const state = position?.hasLeader
     ? extendTenure(noteLeader(before, { ...moment, position }), { ...moment, position })
     : before;
-  const isStranded = !wasPaused && !position?.hasLeader && state.decision.kind === 'serve';
+  const { decision } = state;
+  const knowsLeader = decision.kind === 'serve' || (decision.kind === 'withhold' && decision.needsRequest === true);
+  const isStranded = !wasPaused && !position?.hasLeader && knowsLeader;
   return {
     ...state,
     tickedAtMs: nowMs,

@@ -179,12 +179,15 @@ describe('with a leader', () => {
 
 describe('beside a leader that it does not follow', () => {
   const LEADER = { ...released('b', 'b'), generation: voter('b', { leaderId: 'b' }) };
+  const ASKS = { kind: 'withhold', needsRequest: true } as const;
   const LONG = { strandedForMs: 15_000 };
   table([
     ['a standby tries to register', [standby('a'), LEADER], SERVES],
     ['in the end it forgets the history that it knew', [standby('a'), LEADER], yieldsTo('old'), LONG],
     ['so does a member that the leader does not list', [voter('d'), LEADER], yieldsTo('old'), LONG],
-    ['unless that takes a request', [voter('d'), LEADER], SERVES, { ...LONG, ...MANUAL }],
+    ['unless that takes a request', [voter('d'), LEADER], ASKS, { ...LONG, ...MANUAL }],
+    ['a plain request is not enough', [{ ...voter('d'), isRequested: true }, LEADER], ASKS, { ...LONG, ...MANUAL }],
+    ['a request to yield is', [{ ...voter('d'), mayYield: true }, LEADER], yieldsTo('old'), { ...LONG, ...MANUAL }],
     ['a listed member keeps its vote', [A, LEADER], SERVES, LONG],
   ]);
 });
