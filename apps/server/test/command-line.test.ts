@@ -21,6 +21,11 @@ describe('command line', () => {
     expect(configOf(['--name', 'n1']).name).toBe('n1');
   });
 
+  it('takes --join in place of the list that member add has printed', () => {
+    const env = { UNDERSTUDY_INITIAL_CLUSTER: 'default=http://b:1', UNDERSTUDY_INITIAL_CLUSTER_STATE: 'existing' };
+    expect(configOf(['--join=http://a:1'], env)).toMatchObject({ join: ['http://a:1'], initialCluster: [] });
+  });
+
   it('accepts one dash for two, as Go programs do', () => {
     expect(configOf(['-name=n1', '-heartbeat-interval', '50', '-wal-paranoid'])).toMatchObject({
       name: 'n1',

@@ -28,7 +28,9 @@ export function initialCluster(options: ServerOptions, own: OwnFlags): readonly 
     // The records are looked up at startup.
     if (own.discovered.length === 0) return [];
   }
-  if (text !== undefined && own.join.length > 0) {
+  // The environment of `member add` bootstraps nothing, so `--join` can take the place of its list.
+  const wasAdded = options.initialClusterState === 'existing' && expect === undefined;
+  if (text !== undefined && own.join.length > 0 && !wasAdded) {
     throw conflictError('join', 'initial-cluster', {
       reason: 'a joining machine gets the member list from the cluster',
     });
