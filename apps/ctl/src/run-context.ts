@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 import { CtlError, describeError, ExitCode, exitCodeOf } from './exit-code.js';
 import { clientFor, type GlobalFlags, prepareFlags, printerFor, resolveGlobalFlags } from './global-flags.js';
 import type { Io } from './io.js';
+import { type Question, withOutcome } from './outcome.js';
 import type { Printer } from './output/printer.js';
 
 export interface RunContext {
@@ -13,6 +14,8 @@ export interface RunContext {
   readonly execWords: readonly string[];
   /** Set by a command that has already printed its own failure. */
   exitCode: number;
+  /** Set for a command that may change the voters: the what-if that forecasts its outcome. */
+  forecast?: () => Question;
 }
 
 export interface CommandScope {
@@ -46,7 +49,8 @@ export async function withClient(
   const interrupt = (): void => void client.close();
   if (!keepOpen) interrupted.addEventListener('abort', interrupt, { once: true });
   try {
-    await body({ flags, printer, client });
+    const run = () => body({ flags, printer, client });
+    await (context.forecast ? withOutcome({ client, io: context.io }, context.forecast, run) : run());
   } catch (error) {
     if (!hasSecondClient && neverConnected(error)) throw namingEndpoints(error, flags);
     if (

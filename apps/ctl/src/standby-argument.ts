@@ -1,11 +1,17 @@
 // The standby that an argument names as the successor of a voter.
 import type { Client } from '@understudy/client';
+import { commandLine } from '@understudy/membership/internal';
 import type { StandbyEntry } from '@understudy/protocol';
 import { badArgs, CtlError, ExitCode } from './exit-code.js';
 
 export async function standbysNamed(client: Client, word: string): Promise<StandbyEntry[]> {
   const { standbys } = await client.ladder.standbyList();
   return standbys.filter(({ name, registration }) => name === word || registration === word);
+}
+
+/** The advice for a command that takes a member out, and was given a standby. */
+export function retireStandby(word: string): string {
+  return `just stop it, and then run "${commandLine(['standby', 'remove', word])}"`;
 }
 
 /**

@@ -42,3 +42,8 @@ export async function capture(args: readonly string[], options: CaptureOptions =
   });
   return { code, stdout: Buffer.concat(out).toString('utf8'), stderr: Buffer.concat(err).toString('utf8') };
 }
+
+/** Standard error up to the outcome, with which a change of members ends. */
+export function beforeOutcome(stderr: string): string {
+  return stderr.replace(/^Outcome: .*/ms, '');
+}

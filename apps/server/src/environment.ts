@@ -11,12 +11,15 @@ import { type Disk, systemDisk } from '@understudy/store';
 import type { Connect } from '@understudy/transport-ws';
 import { systemNames } from './net/dns/names.js';
 import { memoryLimitOf, processMemory } from './process/memory-limit.js';
+import { processUsage } from './telemetry/process-usage.js';
 
 export interface Environment {
   readonly disk: Disk;
   readonly network: Network;
   /** What a member has for its state; without it, there is no limit. */
   readonly memoryLimit?: Memory;
+  /** Measures the used shares of the heap and of the file descriptors, from 0 to 1. Without it, neither is reported. */
+  readonly processUsage?: () => { readonly heap: number; readonly descriptors: number };
   /** Opens the store to which a member writes backups. Default: `openStore` of `@understudy/backup`. */
   readonly openBackupStore?: (url: string) => ObjectStore;
   /** Replaces what a waiting standby advises its log and its clients, for a program whose users have no flags or `ctl`. */
@@ -45,4 +48,5 @@ export const systemEnvironment: Environment = {
   disk: systemDisk,
   network: { listen: listenOnSystem, connect: undefined, lookup: systemNames.lookup },
   memoryLimit: memoryLimitOf(processMemory()),
+  processUsage,
 };

@@ -69,6 +69,7 @@ export type {
   StandbyApproveResponse,
   StandbyEntry,
   StandbyListResponse,
+  StandbyRemoveResponse,
   StatusResponse,
   TimelineMachine,
   TimelineStep,

@@ -26,3 +26,46 @@ it('each problem that the rules select is one that a member can report', () => {
   expect(codes).toContain('under-size');
   for (const code of codes) expect(() => problemOf(code as Parameters<typeof problemOf>[0], null), code).not.toThrow();
 });
+
+/** For each alert, the problem that tells a user without Prometheus the same, or why none is needed. */
+const IN_THE_STATUS: Record<string, Parameters<typeof problemOf>[0] | { readonly none: string }> = {
+  NoLeader: { none: 'the outage has begun, and the headline says so' },
+  AllTargetsGone: { none: 'it is about Prometheus itself' },
+  TwoClusters: 'other-cluster',
+  TwoLeaders: 'second-leader',
+  NoFailureTolerance: 'unreachable',
+  MachineDown: 'unreachable',
+  MemberCutOff: 'unreachable',
+  FrequentElections: { none: 'it predicts no outage; the events have each election' },
+  StandbyLost: 'standbys-unreachable',
+  NoStandbyLeft: { none: 'the failure tolerance is unchanged; no-replacement follows when a voter fails' },
+  CutoverInterrupted: 'cutover-interrupted',
+  FailoverAtRisk: 'unfit',
+  StandbyNotRegistered: 'standbys-unreachable',
+  LadderAlarm: 'no-replacement',
+  AutomationPaused: 'paused',
+  DiskNotWritable: 'cannot-write',
+  SlowLogDisk: 'disk-slow',
+  SlowStateDisk: 'disk-stalled',
+  QuotaNearlyFull: 'quota-nearly-full',
+  WritesRefused: 'NOSPACE',
+  KeysDiffer: 'CORRUPT',
+  StateMemoryNearlyFull: 'memory-nearly-full',
+  HeapNearlyFull: 'heap-nearly-full',
+  EventLoopLate: { none: 'it predicts no outage; the timings have the lag' },
+  FewDescriptorsLeft: 'few-descriptors',
+  CorruptionFound: 'repairing',
+  CorruptionNotRepaired: 'repair-blocked',
+  BackupOld: 'backup-late',
+  BackupFailing: 'backup-failing',
+  BackupStopped: 'backup-unconfigured',
+  CertificateExpiresSoon: 'certificate-expiring',
+  CertificateExpires: 'certificate-expiring',
+};
+
+it('each alert that predicts an outage has a problem in the status', () => {
+  const alerts = [...deployText('prometheus/alerts.yml').matchAll(/- alert: Understudy(\w+)/g)].map(([, name]) => name);
+  expect(Object.keys(IN_THE_STATUS).sort()).toEqual(alerts.sort());
+  for (const code of Object.values(IN_THE_STATUS))
+    if (typeof code === 'string') expect(() => problemOf(code, null), code).not.toThrow();
+});

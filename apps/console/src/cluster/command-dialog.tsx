@@ -66,8 +66,11 @@ function isRiskier(fresh: WhatIfResponse, displayed: WhatIfResponse): boolean {
 }
 
 function Preview({ answer }: { readonly answer: WhatIfResponse }) {
-  const { refusal, summary, steps, holds, losesQuorum, lowestTolerance } = answer;
-  const isRisky = lowestTolerance < (steps[0]?.failureTolerance ?? 0);
+  const { refusal, summary, steps, holds, losesQuorum, lowestTolerance, outcome } = answer;
+  const warnings = (outcome?.warnings ?? []).map(({ text, remedy }) => `${text}. ${remedy}`);
+  // The summary stops where the leader has to wait.
+  const notes = outcome?.notes.length ? [outcome.text, ...outcome.notes] : [];
+  const isRisky = warnings.length > 0 || lowestTolerance < (steps[0]?.failureTolerance ?? 0);
   const tone = refusal || losesQuorum ? 'bad' : isRisky ? 'warn' : 'accent';
   return (
     <>
@@ -76,6 +79,11 @@ function Preview({ answer }: { readonly answer: WhatIfResponse }) {
           <p>
             <Prose text={refusal || summary} />
           </p>
+          {[...notes, ...warnings].map((text) => (
+            <p key={text}>
+              <Prose text={text} />
+            </p>
+          ))}
         </Notice>
       </div>
       {!refusal && <Timeline label="Preview" steps={steps} />}

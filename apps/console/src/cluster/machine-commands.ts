@@ -30,6 +30,13 @@ function rowsOf(machine: Machine): (Row | false)[] {
     const approve: Run = (options) => ladder.standbyApprove(ref, options);
     return [
       !!standby?.untrusted && ['approve', 'Approve', `Trust ${name} with all data`, `${name} is approved.`, approve],
+      standby?.connected === false && [
+        'remove-standby',
+        'Remove',
+        `Forget the standby ${name}`,
+        `${name} is removed.`,
+        (options) => ladder.standbyRemove(ref, options),
+      ],
     ];
   }
   const { id, draining } = member;

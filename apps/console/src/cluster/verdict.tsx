@@ -2,7 +2,7 @@
 import { securityLine } from '@understudy/protocol/internal';
 import './verdict.css';
 import type { ClusterPicture } from '@understudy/client';
-import { quotaUsage } from '@understudy/protocol/internal';
+import { quotaUsage, sizeSentence } from '@understudy/protocol/internal';
 import { count, duration, plural } from '../ui/format.js';
 import { Icon } from '../ui/icon.js';
 import { Facts } from '../ui/layout.js';
@@ -55,7 +55,7 @@ function evidenceOf({ state: { status, confirmed, summary }, lost }: ClusterPict
   if (!confirmed || status === undefined) return summary;
   const { answeringVoters, voters, quorum, paused } = status;
   const votes = `${answeringVoters} of ${plural(voters, 'voter')} ${answeringVoters === 1 ? 'answers' : 'answer'}`;
-  return `${votes}, and the quorum is ${quorum}.${paused ? ' The automation is paused.' : ''}`;
+  return `${votes}, and the quorum is ${quorum}. ${sizeSentence(status)}${paused ? ' The automation is paused.' : ''}`;
 }
 
 function Figures({ picture: { state } }: { readonly picture: ClusterPicture }) {

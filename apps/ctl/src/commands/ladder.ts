@@ -1,15 +1,18 @@
 // Commands for the automatic membership: cluster status, plan, drain, pause, resume, policy and standby.
+import { ClientError } from '@understudy/client';
 import {
   DrainResponse,
+  etcdErrorName,
   LadderService,
   PauseResponse,
   PolicyGetResponse,
   ResumeResponse,
   StandbyApproveResponse,
+  StandbyRemoveResponse,
 } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { completeWith } from '../completed-arguments.js';
-import { badArgs } from '../exit-code.js';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { memberIdOf, memberWord } from '../member-argument.js';
 import { integerFlag } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
@@ -140,7 +143,7 @@ function addPolicy(program: Command, context: RunContext): void {
 }
 
 function addStandbyList(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'standby', 'list and approve standbys');
+  const group = commandGroup(program, 'standby', 'list, approve and remove standbys');
   const command = group.command('list').description('list all registered standbys');
   command.argument('[words...]').usage('[options]');
   command.action(async (words: string[]) => {
@@ -148,6 +151,7 @@ function addStandbyList(program: Command, context: RunContext): void {
     await reporting(context, command, async ({ client }) => standbyReport(await client.call(methods.standbyList, {})));
   });
   addStandbyApprove(group, context);
+  addStandbyRemove(group, context);
 }
 
 /** `standby approve`: root lets the leader activate a standby that has proved nothing. */
@@ -171,4 +175,30 @@ function addStandbyApprove(group: Command, context: RunContext): void {
       printer.report({ type: StandbyApproveResponse, answer, lines, tables: [] });
     });
   });
+}
+
+function addStandbyRemove(group: Command, context: RunContext): void {
+  const command = group.command('remove').description('forget standbys that are gone for good');
+  command
+    .argument('[words...]')
+    .usage('[options] <name|registration|peer URL>...')
+    .addHelpText('after', '\nStop the standby first. If its machine starts again, it registers again.');
+  command.action(async (words: string[]) => {
+    if (words.length === 0)
+      throw badArgs('standby remove command needs the name, registration or peer URL of a standby');
+    await withClient(context, command, async ({ client, printer }) => {
+      for (const word of new Set(words)) {
+        const answer = await client.ladder.standbyRemove(word).catch(explainEarlierRelease);
+        const lines = [`Standby ${answer.standby?.name} (${answer.standby?.registration}) is removed`];
+        printer.report({ type: StandbyRemoveResponse, answer, lines, tables: [] });
+      }
+    });
+  });
+}
+
+function explainEarlierRelease(error: unknown): never {
+  if (!(error instanceof ClientError)) throw error;
+  if (error.code !== 'UNIMPLEMENTED' && etcdErrorName(error.message) !== 'notCapable') throw error;
+  const text = `${error.endpoint} or its leader cannot remove standbys; upgrade it, or wait for removeDelay`;
+  throw new CtlError(ExitCode.badFeature, text, { cause: error });
 }

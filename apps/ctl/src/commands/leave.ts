@@ -9,6 +9,7 @@ import { lineWriter } from '../io.js';
 import { memberIdOf } from '../member-argument.js';
 import { hexId } from '../output/byte-text.js';
 import { type RunContext, withClient } from '../run-context.js';
+import { retireStandby } from '../standby-argument.js';
 
 const MAX_WAIT_MS = 86_400_000;
 
@@ -27,7 +28,7 @@ export function addLeaveCommand(program: Command, context: RunContext): void {
     if (!word || more.length > 0) throw badArgs('leave command needs 1 argument: the name or id of a member');
     const timeoutMs = leaveWaitMs(wait);
     await withClient(context, command, async ({ client, printer }) => {
-      const id = await memberIdOf(client, word, 'it has no vote to hand over, so just stop it');
+      const id = await memberIdOf(client, word, retireStandby(word));
       const say = lineWriter(context.io.stderr);
       const onWait = (reason: string): void => say(`waiting: ${reason}`);
       const answer = await client.ladder.leave(id, { waitMs: timeoutMs, onWait }).catch((error: unknown) => {

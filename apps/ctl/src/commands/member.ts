@@ -27,7 +27,7 @@ import { joinEnvironment, type Newcomer } from '../output/join-environment.js';
 import { visible } from '../output/visible-text.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 import { sharedFlagsOf, withheldNotes } from '../shared-flags.js';
-import { successorNamed } from '../standby-argument.js';
+import { retireStandby, successorNamed } from '../standby-argument.js';
 import { commandGroup } from './command-group.js';
 import { CONSISTENCY, type ConsistencyFlag, isSerializable } from './consistency-flag.js';
 
@@ -289,7 +289,7 @@ function addRemove(group: Command, context: RunContext): void {
   command.action(async (words: string[]) => {
     const word = memberWord(words);
     await withClient(context, command, async ({ client, printer }) => {
-      const id = await memberIdOf(client, word);
+      const id = await memberIdOf(client, word, retireStandby(word));
       // Before the change, after which this endpoint may be gone.
       const shared = await sharedFlagsOf(client).catch(() => undefined);
       const answer = await remove({ client }, id);

@@ -1,10 +1,14 @@
 // --dry-run for every command that changes members: the leader plays the command forward, and nothing is changed.
-import { type Client, ClientError, type WhatIf } from '@understudy/client';
+// Without the flag, the same scenario gives the outcome that the command prints.
+import { ClientError, type WhatIf } from '@understudy/client';
 import { type Command, CommanderError } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { commandAt } from '../help.js';
+import { lineWriter } from '../io.js';
 import { urlList } from '../member-urls.js';
-import { timelineReport } from '../output/timeline-report.js';
+import type { Question } from '../outcome.js';
+import { timelineReport, warningLines } from '../output/timeline-report.js';
+import { visible } from '../output/visible-text.js';
 import { type RunContext, withClient } from '../run-context.js';
 import { policyWords } from '../setting-argument.js';
 import { successorNamed } from '../standby-argument.js';
@@ -34,15 +38,19 @@ const plain =
     return { command: { type } };
   };
 
-/** A function if the cluster has to be asked first. */
-type Question = WhatIf | ((client: Client) => Promise<WhatIf>);
-
 function replacement(words: readonly string[], flags: Flags): Question {
   const { command } = on('replace', 2)(words, flags);
   const [, name] = words;
   return async (client) => {
     const standby = name !== undefined && flags.peerUrls === undefined ? await successorNamed(client, name) : undefined;
-    return { command: { ...command, type: 'replace', ...(standby && { peerUrls: standby.peerUrls }) } };
+    return {
+      command: {
+        ...command,
+        type: 'replace',
+        name: standby?.name ?? name,
+        ...(standby && { peerUrls: standby.peerUrls }),
+      },
+    };
   };
 }
 
@@ -63,6 +71,7 @@ const SCENARIOS: Readonly<Record<string, (words: readonly string[], flags: Flags
     return { command: { ...command, type: 'leave', waitMs: leaveWaitMs(flags.wait ?? '') } };
   },
   'standby approve': on('approve'),
+  'standby remove': on('remove-standby'),
   pause: plain('pause'),
   resume: plain('resume'),
   'policy set': (words) => {
@@ -71,13 +80,21 @@ const SCENARIOS: Readonly<Record<string, (words: readonly string[], flags: Flags
   },
 };
 
+function mayChangeVoters(path: string, words: readonly string[]): boolean {
+  if (path === 'policy set') return words.some((word) => word.startsWith('activeSize='));
+  return !['member update', 'move-leader', 'standby approve', 'standby remove', 'pause'].includes(path);
+}
+
 /** To be called when the commands exist. */
 export function addPreviews(program: Command, context: RunContext): void {
   for (const [path, scenario] of Object.entries(SCENARIOS)) {
     const { command } = commandAt(program, path.split(' '));
     command.option('--dry-run', 'only show what would happen, step by step').hook('preAction', async () => {
       const { dryRun = false, ...flags } = command.opts<Flags & { dryRun?: boolean }>();
-      if (!dryRun) return;
+      if (!dryRun) {
+        if (mayChangeVoters(path, command.args)) context.forecast = () => scenario(command.args, flags);
+        return;
+      }
       await printWhatIf(context, command, scenario(command.args, flags));
       // Ends the run as --help does, before the command's own action.
       throw new CommanderError(ExitCode.ok, 'dry-run', '');
@@ -95,5 +112,6 @@ export function printWhatIf(context: RunContext, command: Command, question: Que
     });
     if (answer.refusal !== '') throw new CtlError(ExitCode.error, `the command would be refused: ${answer.refusal}`);
     printer.report(timelineReport(answer, context.io.columns));
+    if (command.opts()['dryRun']) for (const line of warningLines(answer)) lineWriter(context.io.stderr)(visible(line));
   });
 }

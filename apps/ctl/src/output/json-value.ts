@@ -32,7 +32,11 @@ export function base64(bytes: Uint8Array): string {
 }
 
 /** A message under the names of its .proto; empty fields are left out, a oneof is an object named after it. */
-export function messageValue<T extends object>(type: MessageType<T>, message: T): { [name: string]: JsonValue } {
+export function messageValue<T extends object>(
+  type: MessageType<T>,
+  message: T,
+  withPlainNames = false,
+): { [name: string]: JsonValue } {
   const values = message as Readonly<Record<string, unknown>>;
   const out: { [name: string]: JsonValue } = {};
   for (const field of type.fields) {
@@ -40,12 +44,13 @@ export function messageValue<T extends object>(type: MessageType<T>, message: T)
     if (isEmpty(given)) continue;
     const nested = field.messageType?.();
     const one = (item: unknown): JsonValue =>
-      nested === undefined ? scalar(item) : messageValue(nested, item as object);
+      nested === undefined ? scalar(item) : messageValue(nested, item as object, withPlainNames);
     const value = Array.isArray(given) ? given.map(one) : one(given);
     // The schema models `optional` as a oneof of one field. Scripts rely on that shape only for scalars.
     const isOptionalMessage = nested !== undefined && field.oneof === `_${field.name}`;
     if (field.oneof === undefined || isOptionalMessage) out[field.name] = value;
     else out[capitalized(field.oneof)] = { [camelCase(field.name)]: value };
+    if (withPlainNames) out[field.name] = value;
   }
   return out;
 }

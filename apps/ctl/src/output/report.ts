@@ -9,6 +9,8 @@ import { visible } from './visible-text.js';
 export interface Report<T extends object = object> {
   readonly type: MessageType<T>;
   readonly answer: T;
+  /** Of a status: the first word of its headline. Its JSON has that, and each optional field under its plain name too. */
+  readonly health?: string;
   /** For people. */
   readonly lines: readonly string[];
   readonly tables: readonly Table[];
@@ -29,8 +31,8 @@ export function printReportTables({ tables }: Report, line: WriteText, columns: 
   for (const { titles, rows } of tables) for (const text of textTable(titles, rows, columns)) line(text);
 }
 
-export function printReportJson({ type, answer }: Report, line: WriteText): void {
-  line(stringify(messageValue(type, answer)));
+export function printReportJson({ type, answer, health }: Report, line: WriteText): void {
+  line(stringify(health === undefined ? messageValue(type, answer) : { ...messageValue(type, answer, true), health }));
 }
 
 /** One field a line, under its path: `"members.0.name" : "n1"`. Fields that are empty are left out. */

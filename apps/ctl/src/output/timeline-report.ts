@@ -19,6 +19,16 @@ export function timelineReport(answer: WhatIfResponse, columns = PAGE_COLUMNS): 
   return { type: WhatIfResponse, answer, lines, tables: [timeline] };
 }
 
+/** Empty if the answer has no outcome. */
+export function outcomeLines(answer: WhatIfResponse): string[] {
+  const { outcome } = answer;
+  return outcome === undefined ? [] : [outcome.text, ...outcome.notes, ...warningLines(answer)];
+}
+
+export function warningLines({ outcome }: WhatIfResponse): string[] {
+  return (outcome?.warnings ?? []).map(({ text, remedy }) => `Warning: ${text}. ${remedy}`.trimEnd());
+}
+
 function stepRow({ afterMs, type, text, voters, answeringVoters, failureTolerance }: TimelineStep): string[] {
   const after = type === 'now' ? 'now' : roughly(afterMs);
   const hasQuorum = type !== 'no-quorum' && 2 * answeringVoters > voters;

@@ -1,7 +1,7 @@
 // The commands of the ladder against real servers.
 import { TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Captured, capture } from '../capture.js';
+import { beforeOutcome, type Captured, capture } from '../capture.js';
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -15,7 +15,7 @@ const run = (...args: string[]): Promise<Captured> =>
 
 async function ctl(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await run(...args);
-  expect({ args, code, stderr }).toEqual({ args, code: 0, stderr: '' });
+  expect({ args, code, stderr: beforeOutcome(stderr) }).toEqual({ args, code: 0, stderr: '' });
   return stdout;
 }
 

@@ -74,7 +74,8 @@ describeManual('operation', () => {
   it('adds and promotes a learner, removes a voter, and replaces a lost machine', async () => {
     const operator = await threeVotersAndStandby(6);
     const next = read('members.md');
-    expect(await operator.follow(next())).toBe('');
+    await operator.follow(next());
+    expect(await operator.follow(next())).toMatch(/^Outcome: n1, n2 and n3 vote.*\n$/);
     await operator.follow(next());
     await operator.follow(next());
     await operator.follow(next());
@@ -83,6 +84,8 @@ describeManual('operation', () => {
     await operator.follow(next());
     await operator.sees(1, /n2 +standby +drained/);
     await operator.server(2).stop();
+    await operator.sees(1, /n2 +standby +unreachable/);
+    await operator.follow(next());
 
     await operator.server(3).end('SIGKILL');
     await operator.sees(1, /activate standby n4/, 'ctl events');

@@ -23,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop());
 
 it('the status says how to start a learner, and is degraded only after learnerStall, also while paused', async () => {
-  expect((await add('n2 --learner')).warnings).toBe('');
+  expect((await add('n2 --learner')).warnings).toMatch(/^Outcome: n1 votes.*\n$/);
   await waitUntil('a dial has failed', async () =>
     (await ctl('cluster status -w json')).stdout.includes('ECONNREFUSED'),
   );
@@ -50,7 +50,7 @@ it('a member that has not started takes its name too', async () => {
 });
 
 it('member add and the status name the command that raises a size, only if that was set', async () => {
-  expect((await add('n2')).warnings).toBe('');
+  expect((await add('n2')).warnings).toMatch(/^Outcome: n1 votes.*\n.*waits for a second learner.*\n$/);
   await ctl('policy set activeSize=1');
   const advice = /n3 will wait as a learner.*"ctl policy set activeSize=3"\./;
   expect((await add('n3', 2)).warnings).toMatch(advice);

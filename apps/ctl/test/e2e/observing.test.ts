@@ -36,7 +36,11 @@ it('no preview changes anything, and one that would be refused says why', async 
   for (const [line, step] of Object.entries(previews)) {
     expect([line, await ctl(`${line} --dry-run`)]).toEqual([
       line,
-      { code: 0, stderr: '', stdout: expect.stringContaining(step) },
+      {
+        code: 0,
+        stderr: expect.stringMatching(line.startsWith('policy') ? /^Warning: .*1 of 3/ : /^$/),
+        stdout: expect.stringContaining(step),
+      },
     ]);
   }
   const refusals: Record<string, string> = {

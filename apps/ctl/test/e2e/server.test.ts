@@ -2,7 +2,7 @@
 import { Client, type ClientError } from '@understudy/client';
 import { expectEventually, expectSafe, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { capture } from '../capture.js';
+import { beforeOutcome, capture } from '../capture.js';
 
 let cluster: TestCluster;
 // of the three that are there from the beginning
@@ -18,7 +18,7 @@ afterAll(async () => {
 
 async function ctl(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await capture(['--endpoints', endpoints, '--command-timeout=20s', ...args]);
-  expect({ args, code, stderr }).toEqual({ args, code: 0, stderr: '' });
+  expect({ args, code, stderr: beforeOutcome(stderr) }).toEqual({ args, code: 0, stderr: '' });
   return stdout;
 }
 

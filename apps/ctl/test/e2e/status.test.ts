@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Captured, capture } from '../capture.js';
+import { beforeOutcome, type Captured, capture } from '../capture.js';
 import { startCtl } from './processes.js';
 
 let cluster: TestCluster;
@@ -14,7 +14,7 @@ const at = ({ clientUrl }: TestMember, ...args: string[]): Promise<Captured> =>
 
 async function must(member: TestMember, ...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await at(member, '--command-timeout=30s', ...args);
-  expect({ args, code, stderr }).toEqual({ args, code: 0, stderr: '' });
+  expect({ args, code, stderr: beforeOutcome(stderr) }).toEqual({ args, code: 0, stderr: '' });
   return stdout;
 }
 

@@ -32,6 +32,18 @@ const MEANINGS: Record<Code, string> = {
   'vote-lost': `A member has a ${FAULT}: it may have forgotten a vote, so it never votes again.`,
   'standbys-unreachable': 'Standbys that are not drained have been out of contact for 5 s.',
   'quota-nearly-full': "Over 80% of the leader's [quota](sizing.md#quota) is in use.",
+  'memory-nearly-full':
+    'The data takes over 80% of the [memory](sizing.md#memory) that the smallest voter has for it. Writes stop at 100%.',
+  'heap-nearly-full': "Over 70% of a member's heap has been in use for five minutes.",
+  'few-descriptors': 'A member uses over 80% of its file descriptors. At 100% it refuses new connections.',
+  'compaction-delayed':
+    'The cluster is older than `--auto-compaction-retention`, but its leader has not run for that long. The text says when compaction resumes.',
+  'over-size':
+    'More machines vote than [`activeSize`](ladder.md#the-number-of-voters) asks for. An extra voter that leaves is not replaced.',
+  'even-voters': 'Member commands have left an even number of voters, and you have not set `activeSize`.',
+  'standby-drained':
+    'A machine that you drained, replaced or removed still runs. Stop it, or run the printed command to make it a spare.',
+  paused: '`ctl pause` has stopped all automatic changes of members.',
   recovering: 'A member is fetching log entries that it has lost. It counts in no quorum until it has them.',
   flapping: 'The leader raises this alarm if a member keeps becoming unreachable.',
   'no-replacement':

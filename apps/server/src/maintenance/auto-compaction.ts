@@ -3,6 +3,7 @@
  * are etcd's: `periodic` notes the revision ten times per retention, and at least every six minutes; `revision` every
  * five minutes. Every member keeps such a timeline, so that neither a restart nor a new leader begins the wait anew.
  */
+import { formatDuration, type Problem, problemOf } from '@understudy/membership';
 import { commands } from '@understudy/state-machine';
 import type { AutoCompaction as Policy } from '../config/auto-compaction.js';
 import type { Member } from '../member/member.js';
@@ -52,6 +53,19 @@ export class AutoCompaction {
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);
+  }
+
+  /** A leader that has run for less than the retention knows no revision that is old enough, however old the history is. */
+  problems(): Problem[] {
+    const { id, node, state, config } = this.#member;
+    const leftMs = this.#retentionMs - this.#timeline.nowMs;
+    if (!node.isLeader || leftMs <= 0 || state.mvcc.revision <= Math.max(1, state.mvcc.compactedRevision)) return [];
+    // Nothing is due in a young cluster. Its first event tells its age, until that is overwritten.
+    const [oldest] = state.ladder.events.after(0);
+    if (oldest?.sequence === 1 && Date.now() - oldest.timeMs < this.#retentionMs + this.#intervalMs) return [];
+    const left = formatDuration(Math.ceil(leftMs / 1000) * 1000);
+    const detail = `it has to run for another ${left} to complete the retention of ${formatDuration(this.#retentionMs)}`;
+    return oldest === undefined ? [] : [problemOf('compaction-delayed', { id, name: config.name }, detail)];
   }
 
   /** `checkedAtMs` is on the timeline. */

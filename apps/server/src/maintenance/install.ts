@@ -20,8 +20,12 @@ export function installMaintenance({
   const { disk, folder } = opened.files;
   addMaintenanceService(table, member, leaderCalls, access, ladder.commands);
   addSnapshotService(table, member, access);
-  if (config.autoCompaction.mode !== 'off')
-    tasks.add(new AutoCompaction(member, config.autoCompaction, logger, { disk, folder, clusterId }));
+  if (config.autoCompaction.mode !== 'off') {
+    const compaction = tasks.add(
+      new AutoCompaction(member, config.autoCompaction, logger, { disk, folder, clusterId }),
+    );
+    member.watchedProblems?.push(() => compaction.problems());
+  }
   tasks.add(new AutoDefragmentation(member, () => disk.freeBytes?.(folder)));
   const corruption = tasks.add(new CorruptionCheck(member, leaderCalls, config));
   if (config.initialCorruptCheck) tasks.beforeServing(() => corruption.beforeServing());

@@ -12,6 +12,7 @@ import {
   type TableOutcome,
   type TableRequest,
 } from '@understudy/cluster/internal/tables';
+import type { Problem } from '@understudy/membership';
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
 import { AlarmAction, AlarmType, etcdErrors, type ResponseHeader, RpcError, StatusCode } from '@understudy/protocol';
 import type { RaftNode } from '@understudy/raft-node';
@@ -98,6 +99,8 @@ export class Member extends ReleasedMember implements LocalMember {
   readonly keptData?: (() => KeptData | null) | undefined;
   /** The duration of the log's last sync, if the disk is slow. */
   readonly slowSyncMs?: (() => number | undefined) | undefined;
+  /** A background task that finds problems in this member adds a function that returns them. */
+  readonly watchedProblems?: (() => Problem[])[] = [];
   /** See `Environment`. */
   readonly isUnattended?: boolean | undefined;
   /** An alarm about the quota is being raised. */

@@ -75,13 +75,18 @@ export class MemoryBudget {
 
   /** Why the state must not grow; null if it may. */
   shortage(): string | null {
-    const { heapBytes, totalBytes, deleted } = this.#deps.state.mvcc.memory();
-    const counted = {
-      heapBytes: heapBytes - DELETED_DISCOUNT * deleted.heapBytes,
-      totalBytes: totalBytes - DELETED_DISCOUNT * deleted.totalBytes,
-    };
-    const excess = this.#excessOfAny(counted, 1);
+    const excess = this.#excessOfAny(this.#counted(), 1);
     return excess === null ? null : `keys, versions, leases and users take ${excess}, or compact and delete`;
+  }
+
+  /** The used share of the tightest limit. Above 1, there is a `shortage`. */
+  usedShare(): number {
+    const { ladder, confState } = this.#deps.state;
+    const { heapBytes, totalBytes } = this.#counted();
+    const shares = [this.own, ...ladder.memoryLimits.filter(({ memberId }) => memberId !== this.own.memberId)]
+      .filter(({ memberId }) => !isLearner(confState, memberId))
+      .flatMap((limit) => [heapBytes / limit.heapBytes, totalBytes / limit.totalBytes]);
+    return Math.max(0, ...shares);
   }
 
   /** Why this member's own memory is too small for the state; null if it is not. Only a voter's stops writes. */
@@ -119,6 +124,14 @@ export class MemoryBudget {
       return true;
     });
     this.demandForAnswer({ heapBytes, totalBytes: heapBytes });
+  }
+
+  #counted(): Memory {
+    const { heapBytes, totalBytes, deleted } = this.#deps.state.mvcc.memory();
+    return {
+      heapBytes: heapBytes - DELETED_DISCOUNT * deleted.heapBytes,
+      totalBytes: totalBytes - DELETED_DISCOUNT * deleted.totalBytes,
+    };
   }
 
   /** Every member makes the response to a write, and again after a restart. */

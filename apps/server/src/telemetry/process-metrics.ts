@@ -1,9 +1,9 @@
 /** Figures of the process itself: those that Node programs usually have, how late its event loop is, its open files. */
-import { readdirSync, readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import { collectDefaultMetrics, type Registry } from 'prom-client';
 import type { EventLoopLag } from './event-loop-lag.js';
 import { droppedLogLines } from './log-output.js';
+import { descriptorLimit, usedDescriptors } from './process-usage.js';
 import { Scraped } from './scraped.js';
 
 /** The longest interval of a timer. */
@@ -23,7 +23,6 @@ export function processRegistry(lag: EventLoopLag): Registry {
       ];
     },
   );
-  // The reads are synchronous, because a hung disk can block all of Node's threads for file operations.
   const files = (name: string, help: string, read: () => number): void => {
     scraped.gauges(name, help, [], () => {
       try {
@@ -34,10 +33,8 @@ export function processRegistry(lag: EventLoopLag): Registry {
       }
     });
   };
-  files('os_fd_used', 'Open files of the process.', () => readdirSync('/proc/self/fd').length);
-  files('os_fd_limit', 'Files that the process may have open.', () =>
-    Number(/^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]),
-  );
+  files('os_fd_used', 'Open files of the process.', usedDescriptors);
+  files('os_fd_limit', 'Files that the process may have open.', descriptorLimit);
   return scraped.registry;
 }
 

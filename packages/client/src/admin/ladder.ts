@@ -17,6 +17,7 @@ import {
   type ResumeResponse,
   type StandbyApproveResponse,
   type StandbyListResponse,
+  type StandbyRemoveResponse,
   WhatIfCommand,
   type WhatIfRequest,
   type WhatIfResponse,
@@ -58,11 +59,13 @@ export interface WhatIf {
     | (Partial<AddedMember> & {
         /**
          * One of: add, remove, promote, demote, replace, update, drain, cancel-drain, leave, move-leader, approve,
-         * pause, resume
+         * remove-standby, pause, resume
          */
         readonly type: string;
         /** The machine that the command applies to, named as in `fail`; for `add`, the name of the new member. */
         readonly machine?: string | undefined;
+        /** For `replace`: the name of the new member. */
+        readonly name?: string | undefined;
         /** For `leave`: see `LeaveOptions.waitMs`. */
         readonly waitMs?: number | undefined;
       })
@@ -110,7 +113,7 @@ export class Ladder {
    */
   async whatIf(scenario: WhatIf = {}, options: CallOptions = NO_OPTIONS): Promise<WhatIfResponse> {
     const { policy = {}, command, ...rest } = known(scenario, WHAT_IF);
-    const given = command && known(command, { ...ADDED, type: true, machine: true, waitMs: true });
+    const given = command && known(command, { ...ADDED, type: true, machine: true, name: true, waitMs: true });
     const request = {
       ...rest,
       policy: fieldsOf(policy),
@@ -204,6 +207,14 @@ export class Ladder {
    */
   standbyApprove(standby: string, options: CallOptions = NO_OPTIONS): Promise<StandbyApproveResponse> {
     return this.dispatcher.ask(methods.standbyApprove, { standby }, options);
+  }
+
+  /**
+   * Deletes the registration of a standby that is gone. If its machine returns, it registers again.
+   * @throws ClientError as `standbyApprove` does; FAILED_PRECONDITION also while the standby is connected
+   */
+  standbyRemove(standby: string, options: CallOptions = NO_OPTIONS): Promise<StandbyRemoveResponse> {
+    return this.dispatcher.ask(methods.standbyRemove, { standby }, options);
   }
 }
 

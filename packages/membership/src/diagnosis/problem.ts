@@ -20,12 +20,14 @@ export interface Problem {
   readonly text: string;
   /** What to do; empty if the text says it, or if there is nothing to do. */
   readonly remedy: string;
+  /** The arguments of the remedy's `ctl` command, if one command ends the problem. The remedy says when to run it. */
+  readonly command?: { readonly args: string[] } | undefined;
 }
 
 const SEVERITIES = ['critical', 'warning', 'info'] as const;
 
 /** `says` continues a sentence that begins with the machine, or is a whole sentence if there is no machine. */
-type Kind = readonly [severity: (typeof SEVERITIES)[number], says: string, remedy: string];
+type Kind = readonly [severity: (typeof SEVERITIES)[number], says: string, remedy: string, args?: string[]];
 
 const FIX_DISK = 'Read its log, and free or replace its disk.';
 const REPLACE_CERTIFICATE = 'Replace the file with a renewed one. The server reads it without a restart.';
@@ -43,6 +45,26 @@ const KINDS = {
     'The database is nearly full',
     'Run "ctl compact REVISION" to discard old versions of keys, set --auto-compaction-retention, or raise --quota-backend-bytes on all members.',
   ],
+  'memory-nearly-full': [
+    'warning',
+    'The data has nearly outgrown the memory',
+    'Run "ctl compact REVISION" to discard old versions of keys, set --auto-compaction-retention, delete keys, or give the voters more memory.',
+  ],
+  'compaction-delayed': [
+    'info',
+    'leads, and does not compact history yet',
+    'If machines are replaced more often than the retention, shorten it, or use --auto-compaction-mode=revision.',
+  ],
+  'heap-nearly-full': [
+    'warning',
+    'will crash if its heap fills up',
+    'Look for many watches or large answers, or raise --max-old-space-size in NODE_OPTIONS.',
+  ],
+  'few-descriptors': [
+    'warning',
+    'is running out of file descriptors',
+    'Find the client that leaks connections, or raise the limit of open files.',
+  ],
   CORRUPT: [
     'critical',
     'has other data than the rest, so writes are refused',
@@ -58,7 +80,7 @@ const KINDS = {
   'standbys-unreachable': [
     'warning',
     '',
-    'Check the machines that "ctl standby list" shows as unreachable, and their network. The leader forgets them after removeDelay.',
+    'Check the machines that "ctl standby list" shows as unreachable, and their network. The leader forgets them after removeDelay, or when you run "ctl standby remove NAME".',
   ],
   flapping: ['warning', 'keeps becoming unreachable', 'Check its network and its load, or drain it.'],
   'no-replacement': [
@@ -117,6 +139,10 @@ const KINDS = {
     'There are fewer voters than activeSize',
     'Start another machine with --join, or lower activeSize.',
   ],
+  'over-size': ['info', 'There are more voters than activeSize', ''],
+  'even-voters': ['info', 'The number of voters is even', ''],
+  'standby-drained': ['info', 'is not activated, since an operator removed the member at its address', ''],
+  paused: ['info', 'The automation is paused, so no failed voter is replaced', 'Run "ctl resume".', ['resume']],
   'waits-for-size': ['info', 'will wait as a learner', ''],
   'standbys-unused': ['info', 'The cluster survives no failure, while eligible standbys wait', ''],
   'zone-majority': [
@@ -138,11 +164,13 @@ const KINDS = {
     'critical',
     "The backup location does not have this cluster's backups",
     'Check the mount or the bucket. If the backups are gone for good, run "ctl backup reset" to start new ones.',
+    ['backup', 'reset'],
   ],
   'backup-unconfigured': [
     'warning',
     'Backups have stopped',
     'Start the members with --backup-url. If backups were turned off on purpose, run "ctl backup reset".',
+    ['backup', 'reset'],
   ],
   'migration-pending': [
     'warning',
@@ -193,7 +221,7 @@ type Machine = { readonly name: string } & ({ readonly id: number } | { readonly
  * cluster. `detail` is added to the text, such as a cause.
  */
 export function problemOf(code: keyof typeof KINDS, machine: Machine | null, detail = ''): Problem {
-  const [severity, says, remedy] = KINDS[code];
+  const [severity, says, remedy, args]: Kind = KINDS[code];
   const sentence = machine === null ? says : `${labelOf(machine)} ${says}`;
   return {
     code,
@@ -203,6 +231,7 @@ export function problemOf(code: keyof typeof KINDS, machine: Machine | null, det
     machine: machine?.name ?? '',
     text: [sentence, detail].filter((part) => part !== '').join(': '),
     remedy,
+    ...(args && { command: { args: [...args] } }),
   };
 }
 

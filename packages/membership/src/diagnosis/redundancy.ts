@@ -7,20 +7,19 @@ import { brokenLinks, zoneTolerance } from '../rules/tolerance.js';
 import { type ClusterView, describeMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
 import type { StandbyView } from '../view/standby-view.js';
 import { type Problem, problemOf } from './problem.js';
+import { setSize, withCommand } from './remedy.js';
+import { oddSize, underSizeProblems } from './voter-count.js';
 
 const MAX_NAMED_STANDBYS = 5;
 /** With fewer zones, one always has half of the voters. */
 const ZONES_TO_SURVIVE = 3;
 
 export function redundancyProblems(view: ClusterView, policy: Policy): Problem[] {
-  const voters = membersInRole(view, MemberRole.Voter).length;
-  const { activeSize } = policy;
-  const isUnderSize = activeSize !== 'auto' && voters < activeSize;
   const links = brokenLinks(view).map((pair) => pair.map((voter) => voter.name || describeMember(voter)).sort());
   return [
-    ...(isUnderSize ? [underSizeProblem(view, voters, activeSize)] : []),
+    ...underSizeProblems(view, policy),
     ...links.map((names) => problemOf('link-down', null, names.join(' and '))),
-    ...(policy.spreadBy === 'none' ? [] : zoneProblems(view, voters)),
+    ...zoneProblems(view, policy),
     ...view.members
       .filter(({ answers, role }) => answers && role !== MemberRole.Reader)
       .flatMap((member) => fitnessProblems(view, member)),
@@ -28,21 +27,17 @@ export function redundancyProblems(view: ClusterView, policy: Policy): Problem[]
   ];
 }
 
-function underSizeProblem(view: ClusterView, voters: number, activeSize: number): Problem {
-  const problem = problemOf('under-size', null, `${voters} of ${activeSize}`);
-  const candidates = membersInRole(view, MemberRole.Learner).filter(
-    ({ answers, promotion }) => answers && (promotion === 'auto' || promotion === 'join'),
-  );
-  if (voters + candidates.length < activeSize) return problem;
-  return { ...problem, remedy: 'Enough learners are running; the status shows what their promotion waits for.' };
-}
-
-function zoneProblems(view: ClusterView, voters: number): Problem[] {
+export function zoneProblems(view: ClusterView, policy: Policy): Problem[] {
+  const voters = membersInRole(view, MemberRole.Voter).length;
   const zones = new Set([...view.members, ...view.standbys].flatMap(({ zone }) => zone || []));
-  if (Math.min(zones.size, voters) < ZONES_TO_SURVIVE) return [];
-  return zoneTolerance(view)
-    .filter((row) => voters - row.voters < quorumSize(voters))
-    .map((row) => problemOf('zone-majority', null, `${row.zone} has ${row.voters} of ${voters} voters`));
+  if (policy.spreadBy === 'none' || Math.min(zones.size, voters) < ZONES_TO_SURVIVE) return [];
+  const crowded = zoneTolerance(view).filter((row) => voters - row.voters < quorumSize(voters));
+  return crowded.map((row) => {
+    const problem = problemOf('zone-majority', null, `${row.zone} has ${row.voters} of ${voters} voters`);
+    const hasOneTooMany = crowded.length === 1 && 2 * row.voters === voters && oddSize(view, policy) === voters - 1;
+    if (!hasOneTooMany) return problem;
+    return withCommand(problem, setSize(voters - 1), (command) => `For one voter fewer in that zone, run ${command}.`);
+  });
 }
 
 /** A standby that is down, or waits for an approval, is reported as such. */

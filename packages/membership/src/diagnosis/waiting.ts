@@ -1,10 +1,14 @@
 /** Machines that wait for an operator or for the automation, and what moves them on. */
+
+import { checkRemoveMember } from '../commands/remove-check.js';
 import { triggersOf } from '../planner/promotion.js';
 import { sizeToSurvive, sizeToVote } from '../planner/size-advice.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView } from '../view/cluster-view.js';
 import { memberArgument } from './member-argument.js';
 import { type Problem, problemOf } from './problem.js';
+import { zoneProblems } from './redundancy.js';
+import { commandLine, setSize, withCommand } from './remedy.js';
 
 /** A member that an operator added, and that has not run yet. `cause` says why the leader cannot connect to it. */
 export function unstartedProblem(view: ClusterView, policy: Policy, member: MemberView, cause: string): Problem {
@@ -13,8 +17,11 @@ export function unstartedProblem(view: ClusterView, policy: Policy, member: Memb
   const start = `Start it with the environment that "${command}" printed, or with --join.`;
   const isOverdue = member.track.lookedAtMs - member.addedAtMs >= policy.learnerStallMs;
   if (isOverdue || view.alarms.some(({ alarm, memberId }) => alarm === 'never-started' && memberId === member.id)) {
-    const remedy = `${start} If it runs, read its log. To give it up, run "ctl member remove ${word}".`;
-    return { ...problemOf('never-started', member, cause), remedy };
+    return withCommand(
+      problemOf('never-started', member, cause),
+      ['member', 'remove', word],
+      (remove) => `${start} If it runs, read its log. To give it up, run ${remove}.`,
+    );
   }
   return { ...problemOf('awaiting-start', member), remedy: `${start} ${afterStart(view, policy, member, word)}` };
 }
@@ -33,8 +40,8 @@ function afterStart(view: ClusterView, policy: Policy, member: MemberView, word:
 export function lostProblem({ paused, maxAutoRemovals }: Policy, member: MemberView): Problem {
   const problem = problemOf('data-lost', member);
   if (!paused && maxAutoRemovals > 0) return problem;
-  const command = paused ? 'resume' : 'policy set maxAutoRemovals=default';
-  return { ...problem, remedy: `Run "ctl ${command}", so that the leader can replace the old member.` };
+  const args = paused ? ['resume'] : ['policy', 'set', 'maxAutoRemovals=default'];
+  return withCommand(problem, args, (command) => `Run ${command}, so that the leader can replace the old member.`);
 }
 
 /** Machines that could vote if the size were larger. */
@@ -42,22 +49,39 @@ export function sizeProblems(view: ClusterView, policy: Policy): Problem[] {
   const waiting = view.members.flatMap((member) => {
     const size = sizeToVote(view, policy, member);
     if (size === undefined) return [];
-    const problem = problemOf('waits-for-size', member, `activeSize is ${policy.activeSize}`);
-    return { ...problem, remedy: makeRoom(view, size, Number(policy.activeSize)) };
+    return withWayToVote(problemOf('waits-for-size', member, `activeSize is ${policy.activeSize}`), view, policy, size);
   });
   const size = sizeToSurvive(view, policy);
   if (size === undefined) return waiting;
-  return [...waiting, { ...problemOf('standbys-unused', null), remedy: `To use them, run ${setSize(size)}.` }];
+  const unused = problemOf('standbys-unused', null);
+  return [...waiting, withCommand(unused, setSize(size), (command) => `To use them, run ${command}.`)];
 }
 
-function makeRoom({ replicas }: ClusterView, activeSize: number, presentSize: number): string {
+/** `activeSize` gives a place to all waiting learners. */
+function withWayToVote(problem: Problem, view: ClusterView, policy: Policy, activeSize: number): Problem {
+  if (view.replicas != null) return { ...problem, remedy: 'For more voters, scale the replicas.' };
+  const presentSize = Number(policy.activeSize);
   const missingPlaces = activeSize - presentSize;
   const voters = missingPlaces > 1 ? `${missingPlaces} voters` : 'a voter';
-  if (replicas != null) return 'For more voters, scale the replicas.';
-  if (!resolvePolicy({ activeSize }).ok) return `Remove ${voters}, since activeSize cannot be raised that far.`;
-  return `Run ${setSize(activeSize)}${missingPlaces < presentSize ? `, or remove ${voters}` : ''}.`;
+  const obstacle = whyNotLarger(view, policy, activeSize);
+  if (obstacle !== undefined) return { ...problem, remedy: `Drain ${voters}, since ${obstacle}.` };
+  // A removal is refused while too many learners are behind, and a drain waits for them.
+  const verb = checkRemoveMember(view, view.leaderId).ok ? 'remove' : 'drain';
+  const other = missingPlaces < presentSize ? `, or ${verb} ${voters}` : '';
+  // Otherwise a spare would take the new place.
+  if (view.members.some((one) => !one.answers && sizeToVote(view, policy, one) !== undefined))
+    return {
+      ...problem,
+      remedy: `When the added members are in sync, run "${commandLine(setSize(activeSize))}"${other}.`,
+    };
+  return withCommand(problem, setSize(activeSize), (command) => `Run ${command}${other}.`);
 }
 
-function setSize(size: number): string {
-  return `"ctl policy set activeSize=${size}"`;
+function whyNotLarger(view: ClusterView, policy: Policy, activeSize: number): string | undefined {
+  if (!resolvePolicy({ activeSize }).ok) return 'activeSize cannot be raised that far';
+  const members = view.members.map((one) =>
+    sizeToVote(view, policy, one) === undefined ? one : { ...one, role: MemberRole.Voter },
+  );
+  const crowdsZone = zoneProblems({ ...view, members }, policy).length > zoneProblems(view, policy).length;
+  return crowdsZone ? `${activeSize} voters would not survive the loss of a zone` : undefined;
 }

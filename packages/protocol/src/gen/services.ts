@@ -126,6 +126,8 @@ import {
   StandbyListResponse,
   StandbyApproveRequest,
   StandbyApproveResponse,
+  StandbyRemoveRequest,
+  StandbyRemoveResponse,
   LocateRequest,
   LocateResponse,
   StandbyReport,
@@ -868,6 +870,7 @@ export const LadderService: {
     readonly resume: MethodDescriptor<ResumeRequest, ResumeResponse, 'unary'>;
     readonly standbyList: MethodDescriptor<StandbyListRequest, StandbyListResponse, 'unary'>;
     readonly standbyApprove: MethodDescriptor<StandbyApproveRequest, StandbyApproveResponse, 'unary'>;
+    readonly standbyRemove: MethodDescriptor<StandbyRemoveRequest, StandbyRemoveResponse, 'unary'>;
   };
 } = {
   typeName: 'understudy.v1.Ladder',
@@ -1035,6 +1038,17 @@ export const LadderService: {
       output: StandbyApproveResponse,
       http: [{ method: 'POST', path: '/understudy/v1/standby/approve' }],
       id: 72,
+      permission: 'admin',
+    },
+    standbyRemove: {
+      service: 'understudy.v1.Ladder',
+      name: 'StandbyRemove',
+      path: '/understudy.v1.Ladder/StandbyRemove',
+      kind: 'unary',
+      input: StandbyRemoveRequest,
+      output: StandbyRemoveResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/standby/remove' }],
+      id: 76,
       permission: 'admin',
     },
   },

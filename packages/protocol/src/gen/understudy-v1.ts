@@ -134,6 +134,8 @@ export interface ClusterStatusResponse {
   zones?: ZoneStatusList | undefined;
   /** of the voters' oldest report of their links; absent: some are unchecked */
   linksAgeMs?: number | undefined;
+  /** operator, leader or replicas; absent while activeSize is auto */
+  sizeChosenBy?: string | undefined;
   /** absent from earlier releases */
   security?: ClusterSecurity | undefined;
 }
@@ -165,6 +167,7 @@ export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
   if (m.wantedVoters !== undefined) n += 2 + sizeOfUint64(m.wantedVoters);
   if (m.zones !== undefined) n += 2 + sizeOfLength(sizeZoneStatusList(m.zones));
   if (m.linksAgeMs !== undefined) n += 2 + sizeOfUint64(m.linksAgeMs);
+  if (m.sizeChosenBy !== undefined) n += 2 + sizeOfString(m.sizeChosenBy);
   if (m.security !== undefined) n += 2 + sizeOfLength(sizeClusterSecurity(m.security));
   return n;
 }
@@ -278,6 +281,10 @@ export function writeClusterStatusResponse(m: ClusterStatusResponse, w: WireWrit
     w.varint32(200);
     w.uint64(m.linksAgeMs);
   }
+  if (m.sizeChosenBy !== undefined) {
+    w.varint32(210);
+    w.string(m.sizeChosenBy);
+  }
   if (m.security !== undefined) {
     w.varint32(322);
     w.varint32(sizeClusterSecurity(m.security));
@@ -311,6 +318,7 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
   let wantedVoters: number | undefined = undefined;
   let zones: ZoneStatusList | undefined = undefined;
   let linksAgeMs: number | undefined = undefined;
+  let sizeChosenBy: string | undefined = undefined;
   let security: ClusterSecurity | undefined = undefined;
 
   while (r.pos < end) {
@@ -391,6 +399,9 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
       case 200:
         linksAgeMs = r.uint64(end);
         break;
+      case 210:
+        sizeChosenBy = r.string(end);
+        break;
       case 322:
         security = readClusterSecurity(r, r.nested(end));
         break;
@@ -425,6 +436,7 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
     wantedVoters,
     zones,
     linksAgeMs,
+    sizeChosenBy,
     security,
   };
 }
@@ -480,6 +492,9 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       messageType: () => ZoneStatusList,
     }),
     /* @__PURE__ */ describeField(25, 'links_age_ms', 'linksAgeMs', 'linksAgeMs', 'uint64', { oneof: '_links_age_ms' }),
+    /* @__PURE__ */ describeField(26, 'size_chosen_by', 'sizeChosenBy', 'sizeChosenBy', 'string', {
+      oneof: '_size_chosen_by',
+    }),
     /* @__PURE__ */ describeField(40, 'security', 'security', 'security', 'message', {
       oneof: '_security',
       messageType: () => ClusterSecurity,
@@ -512,6 +527,7 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       wantedVoters: init?.wantedVoters,
       zones: init?.zones,
       linksAgeMs: init?.linksAgeMs,
+      sizeChosenBy: init?.sizeChosenBy,
       security: init?.security,
     };
   },
@@ -1018,6 +1034,8 @@ export interface ClusterProblem {
   text: string;
   /** what to do; may be empty */
   remedy: string;
+  /** the command of the remedy, if one command ends the problem */
+  command?: RemedyCommand | undefined;
 }
 
 export function sizeClusterProblem(m: ClusterProblem): number {
@@ -1029,6 +1047,7 @@ export function sizeClusterProblem(m: ClusterProblem): number {
   if (m.machine !== '') n += 1 + sizeOfString(m.machine);
   if (m.text !== '') n += 1 + sizeOfString(m.text);
   if (m.remedy !== '') n += 1 + sizeOfString(m.remedy);
+  if (m.command !== undefined) n += 1 + sizeOfLength(sizeRemedyCommand(m.command));
   return n;
 }
 
@@ -1061,6 +1080,11 @@ export function writeClusterProblem(m: ClusterProblem, w: WireWriter): void {
     w.byte(58);
     w.string(m.remedy);
   }
+  if (m.command !== undefined) {
+    w.byte(66);
+    w.varint32(sizeRemedyCommand(m.command));
+    writeRemedyCommand(m.command, w);
+  }
 }
 
 export function readClusterProblem(r: WireReader, end: number): ClusterProblem {
@@ -1071,6 +1095,7 @@ export function readClusterProblem(r: WireReader, end: number): ClusterProblem {
   let machine: string = '';
   let text: string = '';
   let remedy: string = '';
+  let command: RemedyCommand | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1096,12 +1121,15 @@ export function readClusterProblem(r: WireReader, end: number): ClusterProblem {
       case 58:
         remedy = r.string(end);
         break;
+      case 66:
+        command = readRemedyCommand(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterProblem', ClusterProblem.fields);
     }
   }
 
-  return { code, severity, memberId, registration, machine, text, remedy };
+  return { code, severity, memberId, registration, machine, text, remedy, command };
 }
 
 export const ClusterProblem: MessageType<ClusterProblem> = {
@@ -1114,6 +1142,10 @@ export const ClusterProblem: MessageType<ClusterProblem> = {
     /* @__PURE__ */ describeField(5, 'machine', 'machine', 'machine', 'string'),
     /* @__PURE__ */ describeField(6, 'text', 'text', 'text', 'string'),
     /* @__PURE__ */ describeField(7, 'remedy', 'remedy', 'remedy', 'string'),
+    /* @__PURE__ */ describeField(8, 'command', 'command', 'command', 'message', {
+      oneof: '_command',
+      messageType: () => RemedyCommand,
+    }),
   ],
   create(init?: Partial<ClusterProblem>): ClusterProblem {
     return {
@@ -1124,6 +1156,7 @@ export const ClusterProblem: MessageType<ClusterProblem> = {
       machine: init?.machine ?? '',
       text: init?.text ?? '',
       remedy: init?.remedy ?? '',
+      command: init?.command,
     };
   },
   sizeOf: sizeClusterProblem,
@@ -1140,6 +1173,64 @@ export const ClusterProblem: MessageType<ClusterProblem> = {
   decode(bytes: Uint8Array): ClusterProblem {
     const r = new WireReader(bytes);
     return readClusterProblem(r, r.end);
+  },
+};
+
+export interface RemedyCommand {
+  /** the arguments of `ctl`, without any quoting */
+  args: string[];
+}
+
+export function sizeRemedyCommand(m: RemedyCommand): number {
+  let n = 0;
+  for (const item of m.args) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeRemedyCommand(m: RemedyCommand, w: WireWriter): void {
+  for (const item of m.args) {
+    w.byte(10);
+    w.string(item);
+  }
+}
+
+export function readRemedyCommand(r: WireReader, end: number): RemedyCommand {
+  const args: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        args.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.RemedyCommand', RemedyCommand.fields);
+    }
+  }
+
+  return { args };
+}
+
+export const RemedyCommand: MessageType<RemedyCommand> = {
+  typeName: 'understudy.v1.RemedyCommand',
+  fields: [/* @__PURE__ */ describeField(1, 'args', 'args', 'args', 'string', { repeated: true })],
+  create(init?: Partial<RemedyCommand>): RemedyCommand {
+    return { args: init?.args ?? [] };
+  },
+  sizeOf: sizeRemedyCommand,
+  encode(m: RemedyCommand): Uint8Array {
+    const w = beginMessage(sizeRemedyCommand(m));
+    writeRemedyCommand(m, w);
+    return w.take();
+  },
+  write: writeRemedyCommand,
+  encodeInto(m: RemedyCommand, w: WireWriter): void {
+    w.reserve(sizeRemedyCommand(m));
+    writeRemedyCommand(m, w);
+  },
+  decode(bytes: Uint8Array): RemedyCommand {
+    const r = new WireReader(bytes);
+    return readRemedyCommand(r, r.end);
   },
 };
 
@@ -5162,6 +5253,137 @@ export const StandbyApproveResponse: MessageType<StandbyApproveResponse> = {
   },
 };
 
+export interface StandbyRemoveRequest {
+  /** as in StandbyApproveRequest */
+  standby: string;
+}
+
+export function sizeStandbyRemoveRequest(m: StandbyRemoveRequest): number {
+  let n = 0;
+  if (m.standby !== '') n += 1 + sizeOfString(m.standby);
+  return n;
+}
+
+export function writeStandbyRemoveRequest(m: StandbyRemoveRequest, w: WireWriter): void {
+  if (m.standby !== '') {
+    w.byte(10);
+    w.string(m.standby);
+  }
+}
+
+export function readStandbyRemoveRequest(r: WireReader, end: number): StandbyRemoveRequest {
+  let standby: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        standby = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StandbyRemoveRequest', StandbyRemoveRequest.fields);
+    }
+  }
+
+  return { standby };
+}
+
+export const StandbyRemoveRequest: MessageType<StandbyRemoveRequest> = {
+  typeName: 'understudy.v1.StandbyRemoveRequest',
+  fields: [/* @__PURE__ */ describeField(1, 'standby', 'standby', 'standby', 'string')],
+  create(init?: Partial<StandbyRemoveRequest>): StandbyRemoveRequest {
+    return { standby: init?.standby ?? '' };
+  },
+  sizeOf: sizeStandbyRemoveRequest,
+  encode(m: StandbyRemoveRequest): Uint8Array {
+    const w = beginMessage(sizeStandbyRemoveRequest(m));
+    writeStandbyRemoveRequest(m, w);
+    return w.take();
+  },
+  write: writeStandbyRemoveRequest,
+  encodeInto(m: StandbyRemoveRequest, w: WireWriter): void {
+    w.reserve(sizeStandbyRemoveRequest(m));
+    writeStandbyRemoveRequest(m, w);
+  },
+  decode(bytes: Uint8Array): StandbyRemoveRequest {
+    const r = new WireReader(bytes);
+    return readStandbyRemoveRequest(r, r.end);
+  },
+};
+
+export interface StandbyRemoveResponse {
+  header: ResponseHeader | undefined;
+  /** as it was before */
+  standby: StandbyEntry | undefined;
+}
+
+export function sizeStandbyRemoveResponse(m: StandbyRemoveResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.standby !== undefined) n += 1 + sizeOfLength(sizeStandbyEntry(m.standby));
+  return n;
+}
+
+export function writeStandbyRemoveResponse(m: StandbyRemoveResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.standby !== undefined) {
+    w.byte(18);
+    w.varint32(sizeStandbyEntry(m.standby));
+    writeStandbyEntry(m.standby, w);
+  }
+}
+
+export function readStandbyRemoveResponse(r: WireReader, end: number): StandbyRemoveResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let standby: StandbyEntry | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 18:
+        standby = readStandbyEntry(r, r.nested(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StandbyRemoveResponse', StandbyRemoveResponse.fields);
+    }
+  }
+
+  return { header, standby };
+}
+
+export const StandbyRemoveResponse: MessageType<StandbyRemoveResponse> = {
+  typeName: 'understudy.v1.StandbyRemoveResponse',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'standby', 'standby', 'standby', 'message', { messageType: () => StandbyEntry }),
+  ],
+  create(init?: Partial<StandbyRemoveResponse>): StandbyRemoveResponse {
+    return { header: init?.header, standby: init?.standby };
+  },
+  sizeOf: sizeStandbyRemoveResponse,
+  encode(m: StandbyRemoveResponse): Uint8Array {
+    const w = beginMessage(sizeStandbyRemoveResponse(m));
+    writeStandbyRemoveResponse(m, w);
+    return w.take();
+  },
+  write: writeStandbyRemoveResponse,
+  encodeInto(m: StandbyRemoveResponse, w: WireWriter): void {
+    w.reserve(sizeStandbyRemoveResponse(m));
+    writeStandbyRemoveResponse(m, w);
+  },
+  decode(bytes: Uint8Array): StandbyRemoveResponse {
+    const r = new WireReader(bytes);
+    return readStandbyRemoveResponse(r, r.end);
+  },
+};
+
 export type LocateRequest = Record<never, never>;
 
 export function sizeLocateRequest(_m: LocateRequest): number {
@@ -6735,6 +6957,8 @@ export interface MemberReport {
   integrity?: IntegrityReport | undefined;
   /** absent: unknown, as from an earlier release */
   performance?: MemberPerformance | undefined;
+  /** of the memory that the smallest voter has for the state; writes stop at 100 */
+  memoryPercent?: number | undefined;
 }
 
 export function sizeMemberReport(m: MemberReport): number {
@@ -6755,6 +6979,7 @@ export function sizeMemberReport(m: MemberReport): number {
   if (m.problems !== undefined) n += 1 + sizeOfLength(sizeProblemList(m.problems));
   if (m.integrity !== undefined) n += 2 + sizeOfLength(sizeIntegrityReport(m.integrity));
   if (m.performance !== undefined) n += 2 + sizeOfLength(sizeMemberPerformance(m.performance));
+  if (m.memoryPercent !== undefined) n += 2 + sizeOfUint64(m.memoryPercent);
   return n;
 }
 
@@ -6827,6 +7052,10 @@ export function writeMemberReport(m: MemberReport, w: WireWriter): void {
     w.varint32(sizeMemberPerformance(m.performance));
     writeMemberPerformance(m.performance, w);
   }
+  if (m.memoryPercent !== undefined) {
+    w.varint32(176);
+    w.uint64(m.memoryPercent);
+  }
 }
 
 export function readMemberReport(r: WireReader, end: number): MemberReport {
@@ -6846,6 +7075,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
   let problems: ProblemList | undefined = undefined;
   let integrity: IntegrityReport | undefined = undefined;
   let performance: MemberPerformance | undefined = undefined;
+  let memoryPercent: number | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -6898,6 +7128,9 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
       case 170:
         performance = readMemberPerformance(r, r.nested(end));
         break;
+      case 176:
+        memoryPercent = r.uint64(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MemberReport', MemberReport.fields);
     }
@@ -6920,6 +7153,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
     problems,
     integrity,
     performance,
+    memoryPercent,
   };
 }
 
@@ -6954,6 +7188,9 @@ export const MemberReport: MessageType<MemberReport> = {
       oneof: '_performance',
       messageType: () => MemberPerformance,
     }),
+    /* @__PURE__ */ describeField(22, 'memory_percent', 'memoryPercent', 'memoryPercent', 'uint64', {
+      oneof: '_memory_percent',
+    }),
   ],
   create(init?: Partial<MemberReport>): MemberReport {
     return {
@@ -6973,6 +7210,7 @@ export const MemberReport: MessageType<MemberReport> = {
       problems: init?.problems,
       integrity: init?.integrity,
       performance: init?.performance,
+      memoryPercent: init?.memoryPercent,
     };
   },
   sizeOf: sizeMemberReport,
@@ -7763,7 +8001,8 @@ export const WhatIfRequest: MessageType<WhatIfRequest> = {
 };
 
 export interface WhatIfCommand {
-  /** add, remove, promote, demote, replace, update, drain, cancel-drain, leave, move-leader, approve, pause or resume */
+  /** add, remove, promote, demote, replace, update, drain, cancel-drain, leave, move-leader, approve, remove-standby,
+pause or resume */
   type: string;
   /** as in `fail`; for add, the name of the new member */
   machine: string;
@@ -7777,6 +8016,8 @@ export interface WhatIfCommand {
   zone: string;
   /** for leave: `timeout_ms` of LeaveRequest */
   waitMs: number;
+  /** for replace: the name of the new member */
+  name?: string | undefined;
 }
 
 export function sizeWhatIfCommand(m: WhatIfCommand): number {
@@ -7788,6 +8029,7 @@ export function sizeWhatIfCommand(m: WhatIfCommand): number {
   if (m.promote !== '') n += 1 + sizeOfString(m.promote);
   if (m.zone !== '') n += 1 + sizeOfString(m.zone);
   if (m.waitMs !== 0) n += 1 + sizeOfUint64(m.waitMs);
+  if (m.name !== undefined) n += 1 + sizeOfString(m.name);
   return n;
 }
 
@@ -7820,6 +8062,10 @@ export function writeWhatIfCommand(m: WhatIfCommand, w: WireWriter): void {
     w.byte(56);
     w.uint64(m.waitMs);
   }
+  if (m.name !== undefined) {
+    w.byte(66);
+    w.string(m.name);
+  }
 }
 
 export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
@@ -7830,6 +8076,7 @@ export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
   let promote: string = '';
   let zone: string = '';
   let waitMs: number = 0;
+  let name: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -7855,12 +8102,15 @@ export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
       case 56:
         waitMs = r.uint64(end);
         break;
+      case 66:
+        name = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.WhatIfCommand', WhatIfCommand.fields);
     }
   }
 
-  return { type, machine, peerUrls, role, promote, zone, waitMs };
+  return { type, machine, peerUrls, role, promote, zone, waitMs, name };
 }
 
 export const WhatIfCommand: MessageType<WhatIfCommand> = {
@@ -7873,6 +8123,7 @@ export const WhatIfCommand: MessageType<WhatIfCommand> = {
     /* @__PURE__ */ describeField(5, 'promote', 'promote', 'promote', 'string'),
     /* @__PURE__ */ describeField(6, 'zone', 'zone', 'zone', 'string'),
     /* @__PURE__ */ describeField(7, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'name', 'name', 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<WhatIfCommand>): WhatIfCommand {
     return {
@@ -7883,6 +8134,7 @@ export const WhatIfCommand: MessageType<WhatIfCommand> = {
       promote: init?.promote ?? '',
       zone: init?.zone ?? '',
       waitMs: init?.waitMs ?? 0,
+      name: init?.name,
     };
   },
   sizeOf: sizeWhatIfCommand,
@@ -7917,6 +8169,8 @@ export interface WhatIfResponse {
   losesQuorum: boolean;
   /** on which the times rest */
   assumptions: string[];
+  /** absent after a refusal, without a quorum, and from earlier releases */
+  outcome?: WhatIfOutcome | undefined;
 }
 
 export function sizeWhatIfResponse(m: WhatIfResponse): number {
@@ -7929,6 +8183,7 @@ export function sizeWhatIfResponse(m: WhatIfResponse): number {
   if (m.lowestTolerance !== 0) n += 1 + sizeOfUint64(m.lowestTolerance);
   if (m.losesQuorum) n += 2;
   for (const item of m.assumptions) n += 1 + sizeOfString(item);
+  if (m.outcome !== undefined) n += 1 + sizeOfLength(sizeWhatIfOutcome(m.outcome));
   return n;
 }
 
@@ -7968,6 +8223,11 @@ export function writeWhatIfResponse(m: WhatIfResponse, w: WireWriter): void {
     w.byte(66);
     w.string(item);
   }
+  if (m.outcome !== undefined) {
+    w.byte(74);
+    w.varint32(sizeWhatIfOutcome(m.outcome));
+    writeWhatIfOutcome(m.outcome, w);
+  }
 }
 
 export function readWhatIfResponse(r: WireReader, end: number): WhatIfResponse {
@@ -7979,6 +8239,7 @@ export function readWhatIfResponse(r: WireReader, end: number): WhatIfResponse {
   let lowestTolerance: number = 0;
   let losesQuorum: boolean = false;
   const assumptions: string[] = [];
+  let outcome: WhatIfOutcome | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -8007,12 +8268,15 @@ export function readWhatIfResponse(r: WireReader, end: number): WhatIfResponse {
       case 66:
         assumptions.push(r.string(end));
         break;
+      case 74:
+        outcome = readWhatIfOutcome(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.WhatIfResponse', WhatIfResponse.fields);
     }
   }
 
-  return { header, summary, refusal, steps, holds, lowestTolerance, losesQuorum, assumptions };
+  return { header, summary, refusal, steps, holds, lowestTolerance, losesQuorum, assumptions, outcome };
 }
 
 export const WhatIfResponse: MessageType<WhatIfResponse> = {
@@ -8032,6 +8296,10 @@ export const WhatIfResponse: MessageType<WhatIfResponse> = {
     /* @__PURE__ */ describeField(6, 'lowest_tolerance', 'lowestTolerance', 'lowestTolerance', 'uint64'),
     /* @__PURE__ */ describeField(7, 'loses_quorum', 'losesQuorum', 'losesQuorum', 'bool'),
     /* @__PURE__ */ describeField(8, 'assumptions', 'assumptions', 'assumptions', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'outcome', 'outcome', 'outcome', 'message', {
+      oneof: '_outcome',
+      messageType: () => WhatIfOutcome,
+    }),
   ],
   create(init?: Partial<WhatIfResponse>): WhatIfResponse {
     return {
@@ -8043,6 +8311,7 @@ export const WhatIfResponse: MessageType<WhatIfResponse> = {
       lowestTolerance: init?.lowestTolerance ?? 0,
       losesQuorum: init?.losesQuorum ?? false,
       assumptions: init?.assumptions ?? [],
+      outcome: init?.outcome,
     };
   },
   sizeOf: sizeWhatIfResponse,
@@ -8059,6 +8328,112 @@ export const WhatIfResponse: MessageType<WhatIfResponse> = {
   decode(bytes: Uint8Array): WhatIfResponse {
     const r = new WireReader(bytes);
     return readWhatIfResponse(r, r.end);
+  },
+};
+
+/** The cluster once the leader has finished. Unlike the steps, this assumes that a pause ends and added members start. */
+export interface WhatIfOutcome {
+  /** their names, sorted */
+  voters: string[];
+  /** who votes, and the failure tolerance */
+  text: string;
+  /** what the outcome waits for */
+  notes: string[];
+  /** what is wrong with the voters, or worse than before */
+  warnings: ClusterProblem[];
+}
+
+export function sizeWhatIfOutcome(m: WhatIfOutcome): number {
+  let n = 0;
+  for (const item of m.voters) n += 1 + sizeOfString(item);
+  if (m.text !== '') n += 1 + sizeOfString(m.text);
+  for (const item of m.notes) n += 1 + sizeOfString(item);
+  for (const item of m.warnings) n += 1 + sizeOfLength(sizeClusterProblem(item));
+  return n;
+}
+
+export function writeWhatIfOutcome(m: WhatIfOutcome, w: WireWriter): void {
+  for (const item of m.voters) {
+    w.byte(10);
+    w.string(item);
+  }
+  if (m.text !== '') {
+    w.byte(18);
+    w.string(m.text);
+  }
+  for (const item of m.notes) {
+    w.byte(26);
+    w.string(item);
+  }
+  for (const item of m.warnings) {
+    w.byte(34);
+    w.varint32(sizeClusterProblem(item));
+    writeClusterProblem(item, w);
+  }
+}
+
+export function readWhatIfOutcome(r: WireReader, end: number): WhatIfOutcome {
+  const voters: string[] = [];
+  let text: string = '';
+  const notes: string[] = [];
+  const warnings: ClusterProblem[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        voters.push(r.string(end));
+        break;
+      case 18:
+        text = r.string(end);
+        break;
+      case 26:
+        notes.push(r.string(end));
+        break;
+      case 34:
+        warnings.push(readClusterProblem(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.WhatIfOutcome', WhatIfOutcome.fields);
+    }
+  }
+
+  return { voters, text, notes, warnings };
+}
+
+export const WhatIfOutcome: MessageType<WhatIfOutcome> = {
+  typeName: 'understudy.v1.WhatIfOutcome',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'voters', 'voters', 'voters', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'text', 'text', 'text', 'string'),
+    /* @__PURE__ */ describeField(3, 'notes', 'notes', 'notes', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'warnings', 'warnings', 'warnings', 'message', {
+      repeated: true,
+      messageType: () => ClusterProblem,
+    }),
+  ],
+  create(init?: Partial<WhatIfOutcome>): WhatIfOutcome {
+    return {
+      voters: init?.voters ?? [],
+      text: init?.text ?? '',
+      notes: init?.notes ?? [],
+      warnings: init?.warnings ?? [],
+    };
+  },
+  sizeOf: sizeWhatIfOutcome,
+  encode(m: WhatIfOutcome): Uint8Array {
+    const w = beginMessage(sizeWhatIfOutcome(m));
+    writeWhatIfOutcome(m, w);
+    return w.take();
+  },
+  write: writeWhatIfOutcome,
+  encodeInto(m: WhatIfOutcome, w: WireWriter): void {
+    w.reserve(sizeWhatIfOutcome(m));
+    writeWhatIfOutcome(m, w);
+  },
+  decode(bytes: Uint8Array): WhatIfOutcome {
+    const r = new WireReader(bytes);
+    return readWhatIfOutcome(r, r.end);
   },
 };
 

@@ -22,8 +22,14 @@ export function binaryBytes(bytes: number): string {
   return `${Number(value.toFixed(value < 10 ? 1 : 0))} ${UNITS[power]}`;
 }
 
-/** A member without a quota reports the largest safe integer. */
-export function quotaUsage({ usedBytes, quotaBytes }: Pick<MemberReport, 'usedBytes' | 'quotaBytes'>): string {
+/** From here on, the share of memory is worth its space on a screen. */
+const NOTABLE_MEMORY_PERCENT = 50;
+
+/** Names the limit that comes first. A member without a quota reports the largest safe integer. */
+export function quotaUsage(report: Pick<MemberReport, 'usedBytes' | 'quotaBytes' | 'memoryPercent'>): string {
+  const { usedBytes, quotaBytes, memoryPercent = 0 } = report;
   const used = binaryBytes(usedBytes);
+  if (memoryPercent >= Math.max(NOTABLE_MEMORY_PERCENT, (100 * usedBytes) / quotaBytes))
+    return `${used}, ${memoryPercent}% of memory`;
   return quotaBytes >= Number.MAX_SAFE_INTEGER ? `${used}, no quota` : `${used} of ${binaryBytes(quotaBytes)}`;
 }

@@ -94,6 +94,18 @@ export function hasExpiredCertificate(problems: ClusterState['problems'], id: nu
   return problems?.items.some(({ code, memberId }) => code === 'certificate-expired' && memberId === id) === true;
 }
 
+const SIZE_ORIGINS: Readonly<Record<string, string>> = {
+  operator: ', set by an operator',
+  leader: ', recorded by the leader; it follows your member commands',
+  replicas: '; it follows the number of replicas',
+};
+
+/** The wanted number of voters and who chose it, as a sentence. */
+export function sizeSentence({ wantedVoters, sizeChosenBy = '' }: ClusterStatusResponse): string {
+  if (wantedVoters === undefined) return 'activeSize is not set; it follows your member commands.';
+  return `activeSize is ${wantedVoters}${SIZE_ORIGINS[sizeChosenBy] ?? ''}.`;
+}
+
 /** Problems of one kind that have the same remedy. */
 export type ProblemGroup = [ClusterProblem, ...ClusterProblem[]];
 

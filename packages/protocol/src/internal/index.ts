@@ -9,6 +9,7 @@ export {
   type ProblemGroup,
   problemGroups,
   reportedProblems,
+  sizeSentence,
 } from './cluster-health.js';
 export {
   CONDITIONS,

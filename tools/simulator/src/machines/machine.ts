@@ -34,6 +34,8 @@ export type Peer = OpenMember & Pick<OpenServices, 'dispatcher' | 'ladder' | 'me
 export class Machine extends BaseMachine<RunningServer> {
   /** What its next process has for the state; by default far more than a run needs. */
   memoryLimit = { heapBytes: 2 ** 31, totalBytes: 2 ** 32 };
+  /** The shares of its heap and its descriptors that its process seems to use. */
+  processUsage = { heap: 0, descriptors: 0 };
   peer: Peer | null = null;
   /** When `peer` began. */
   peerSinceMs = 0;
@@ -108,6 +110,7 @@ export class Machine extends BaseMachine<RunningServer> {
       drive,
       files,
       memoryLimit,
+      processUsage: () => this.processUsage,
       openBackupStore: this.openBackupStore,
       resolveName: this.resolveName,
     });

@@ -9,7 +9,7 @@ import { type Drive, DriveDisk } from './drive.js';
 import type { ConnectOptions, Net } from './net/net.js';
 import type { VirtualProcess } from './virtual-process.js';
 
-interface Hardware {
+interface Hardware extends Pick<Environment, 'processUsage'> {
   readonly clock: VirtualClock;
   readonly drive: Drive;
   readonly files: MemoryFiles;
@@ -21,7 +21,7 @@ interface Hardware {
 
 export function environmentOf(
   process: VirtualProcess,
-  { clock, drive, files, memoryLimit, net, openBackupStore, resolveName }: Hardware,
+  { clock, drive, files, memoryLimit, net, openBackupStore, processUsage, resolveName }: Hardware,
 ): Environment {
   const lookup: LookupFunction = (_name, { all }, done) => {
     const found = (resolveName?.() ?? []).map((address) => ({ address, family: 4 }));
@@ -35,6 +35,7 @@ export function environmentOf(
       (queue) => (step) => clock.at(drive.doneAt(clock.now, queue), () => process.run(step)),
     ),
     ...(memoryLimit && { memoryLimit }),
+    ...(processUsage && { processUsage }),
     ...(openBackupStore && { openBackupStore }),
     network: {
       ...(resolveName && { lookup }),

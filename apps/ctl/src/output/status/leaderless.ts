@@ -10,6 +10,7 @@ import { performanceSections, withPerformance } from './performance.js';
 import {
   answerCount,
   endpointOf,
+  headline,
   healthLine,
   inLadderOrder,
   type Layout,
@@ -54,7 +55,13 @@ export function leaderlessReport(
     problems,
     explain: problems?.items.map(({ text }) => text) ?? [],
   };
-  return { type: ClusterStatusResponse, answer, lines, tables: [machines, ...measured.map(([, table]) => table)] };
+  return {
+    type: ClusterStatusResponse,
+    answer,
+    health: status.leader === 0 ? headline(state).level : 'Unknown',
+    lines,
+    tables: [machines, ...measured.map(([, table]) => table)],
+  };
 }
 
 function summary(status: ClusterStatusResponse): string[] {

@@ -1,7 +1,7 @@
 // The status of a cluster whose leader answers.
 
 import type { ClusterPicture } from '@understudy/client';
-import { memberArgument } from '@understudy/membership/internal';
+import { addAsSpare, commandLine, memberArgument } from '@understudy/membership/internal';
 import {
   type ClusterState,
   ClusterStatusResponse,
@@ -10,7 +10,7 @@ import {
   type PlanHold,
   type StandbyEntry,
 } from '@understudy/protocol';
-import { securityLine } from '@understudy/protocol/internal';
+import { securityLine, sizeSentence } from '@understudy/protocol/internal';
 import { addressProblems } from '../../member-urls.js';
 import { backupLines } from '../backup-status.js';
 import { hexId } from '../byte-text.js';
@@ -21,6 +21,7 @@ import {
   age,
   answerCount,
   endpointOf,
+  headline,
   healthLine,
   inLadderOrder,
   type Layout,
@@ -58,7 +59,7 @@ export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Repo
       ['CLUSTER', [plain(healthLine({ ...state, status })), ...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
       ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
-      ['DRAINED', drainedLines(standbys)],
+      ['DRAINED', drainedLines(state)],
       ['BACKUPS', backupLines(backup)],
       ['PROBLEMS', [...problemLines(state), ...addressProblems(members)].map(plain)],
       ['NEXT', nextSteps(status).map(plain)],
@@ -71,6 +72,7 @@ export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Repo
   return {
     type: ClusterStatusResponse,
     answer: { ...answer, members: withPerformance(answer.members, view.picture), problems },
+    health: headline({ ...state, status }).level,
     lines,
     tables: [machines, ...measured.map(([, table]) => table)],
   };
@@ -85,6 +87,8 @@ function summary(status: ClusterStatusResponse): string[] {
   return [
     `${nameOf(leader)} leads cluster ${hexId(header?.clusterId ?? 0)} in term ${term}, at revision ${header?.revision ?? 0}.`,
     `${answerCount(answeringVoters, voters)}${full > 0 ? ` (plus ${full} with a full disk)` : ''}, and a write needs ${quorum}.`,
+    // A release without zones in its status does not report the size either.
+    ...(status.zones === undefined ? [] : [sizeSentence(status)]),
     ...(failureTolerance > 0 && status.linksAgeMs === undefined
       ? ['The links between the voters are unverified.']
       : []),
@@ -145,14 +149,20 @@ function condition(member: LadderMember): string {
   return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
 }
 
-function drainedLines(standbys: readonly StandbyEntry[]): string[] {
+function drainedLines({ standbys, problems }: ClusterState): string[] {
   return standbys
     .filter(({ drained, connected, standbyOnly }) => drained && connected && !standbyOnly)
     .slice(0, MAX_STANDBYS)
-    .map(
-      ({ name, peerUrls }) =>
-        `${name} is not activated, since an operator removed the member at its address. To use it: ctl member add ${name} --peer-urls=${peerUrls.join(',')}`,
-    );
+    .map((standby) => {
+      const { name, registration } = standby;
+      const problem = problems?.items.find(
+        (one) => one.code === 'standby-drained' && one.registration === registration,
+      );
+      // A leader of an earlier release does not report the problem.
+      const args = addAsSpare({ ...standby, registrationId: Number.parseInt(registration, 16) });
+      const remedy = problem && !problem.command ? problem.remedy : `To use it: ${commandLine(args)}`;
+      return `${name} is not activated, since an operator removed the member at its address. ${remedy}`;
+    });
 }
 
 function standbyState(standby: StandbyEntry): string {

@@ -59,15 +59,26 @@ function table({ titles, rows }: Table, room: number): string[] {
   return [...lines(head), ...split.flatMap(({ above, row }) => [...above, ...lines(row)])];
 }
 
-export function healthLine(state: ClusterState): string {
+export function headline(state: ClusterState): { level: string; sentence: string } {
   const { level, sentence } = clusterHealth(state);
   const gap = state.problems?.items.find(({ code }) => code === 'status-incomplete');
-  return level === 'Healthy' && gap !== undefined ? `Unknown. ${gap.text}.` : `${level}. ${sentence}`;
+  return level === 'Healthy' && gap !== undefined
+    ? { level: 'Unknown', sentence: `${gap.text}.` }
+    : { level, sentence };
 }
+
+export function healthLine(state: ClusterState): string {
+  const { level, sentence } = headline(state);
+  return `${level}. ${sentence}`;
+}
+
+/** The sections DRAINED and NEXT have these. */
+const SHOWN_ELSEWHERE = ['standby-drained', 'paused'];
 
 /** Problems of one kind share a line and a remedy. A critical one begins with its code. */
 export function problemLines(state: ClusterState): string[] {
-  return problemGroups(state).map((group) => {
+  const groups = problemGroups(state).filter(([{ code }]) => !SHOWN_ELSEWHERE.includes(code));
+  return groups.map((group) => {
     const [{ code, severity, remedy }] = group;
     const text = [...new Set(group.map((problem) => problem.text))].join('; ');
     const line = remedy === '' ? text : `${text}. ${remedy}`;

@@ -9,15 +9,28 @@ import {
   problemOf,
   rankProblems,
   redundancyProblems,
+  type StandbyView,
 } from '@understudy/membership';
-import { lostProblem, sizeProblems, unstartedProblem } from '@understudy/membership/internal';
+import {
+  drainedProblems,
+  evenVoterProblems,
+  lostProblem,
+  memberArgument,
+  overSizeProblems,
+  sizeChosenBy,
+  sizeProblems,
+  unstartedProblem,
+  withCommand,
+} from '@understudy/membership/internal';
 import type { ReplicatedState } from '@understudy/state-machine';
-import { keptDataProblem, localProblems, quotaProblems } from '../../member/health/problems.js';
+import { keptDataProblem, localProblems, spaceProblems } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
 import { describeStandbys, unreachableStandbys } from '../standby-outages.js';
 import { clusterSecurity } from './cluster-security.js';
 import { approvalProblems } from './standbys.js';
+
+const MAX_STANDBYS_IN_COMMAND = 8;
 
 /** The local problems of this member and, if it leads, those of the cluster. */
 export function visibleProblems(
@@ -33,15 +46,21 @@ export function visibleProblems(
   const absent = absentMembers(member, view, policy.policy);
   const isExplained = ({ code, memberId }: Problem): boolean =>
     code === 'unreachable' && absent.some((problem) => problem.memberId === memberId);
+  // An even size that was set is intended.
+  const isSizeSet = (sizeChosenBy(view, policy.policy) ?? 'leader') !== 'leader';
   const problems = rankProblems([
     ...absent,
     ...[...local, ...memberProblems(view, member.state)].filter((problem) => !isExplained(problem)),
     ...clusterSecurity({ member, inspector: executor.inspector, registrar }, view).problems,
-    ...quotaProblems(member),
+    ...spaceProblems(member),
     ...redundancyProblems(view, policy.policy),
     ...sizeProblems(view, policy.policy),
+    ...overSizeProblems(view, policy.policy),
+    ...(isSizeSet ? [] : evenVoterProblems(view, policy.policy)),
+    ...(policy.policy.paused ? [problemOf('paused', null)] : []),
     ...standbyProblems(view),
     ...(member.config.clusterDir ? nameProblems(view) : []),
+    ...drainedProblems(view, policy.policy),
     ...approvalProblems(registrar),
     ...registrar.keptData().map(({ standby, kept }) => keptDataProblem(standby, kept)),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
@@ -74,7 +93,9 @@ function withSpareAdvice(problems: Problem[], { members }: ClusterView): Problem
   );
   if (spare === undefined) return problems;
   const remedy = `Fix what keeps ${spare.machine} from voting, so that it can fill the place.`;
-  return problems.map((one) => (one.code === 'no-replacement' || one.code === 'under-size' ? { ...one, remedy } : one));
+  return problems.map((one) =>
+    one.code === 'no-replacement' || one.code === 'under-size' ? { ...one, remedy, command: undefined } : one,
+  );
 }
 
 /** A new machine compares its name with those of the members, but it cannot ask the other standbys. */
@@ -89,7 +110,14 @@ function nameProblems({ members, standbys }: ClusterView): Problem[] {
 
 function standbyProblems({ standbys }: ClusterView): Problem[] {
   const down = unreachableStandbys(standbys, performance.now());
-  return down.length === 0 ? [] : [problemOf('standbys-unreachable', null, describeStandbys(down, 'unreachable'))];
+  if (down.length === 0) return [];
+  const problem = problemOf('standbys-unreachable', null, describeStandbys(down, 'unreachable'));
+  if (down.length > MAX_STANDBYS_IN_COMMAND) return [problem];
+  const named = ({ registrationId: id, name }: StandbyView) => ({ id, name });
+  const words = down.map((one) => memberArgument(named(one), standbys.map(named))).sort();
+  const [them, theyAre] = down.length === 1 ? ['its', 'it is'] : ['their', 'they are'];
+  const says = (command: string) => `Check ${them} process and network. If ${theyAre} gone for good, run ${command}.`;
+  return [withCommand(problem, ['standby', 'remove', ...words], says)];
 }
 
 function memberProblems({ members, alarms }: ClusterView, state: ReplicatedState): Problem[] {

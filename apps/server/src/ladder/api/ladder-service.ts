@@ -13,6 +13,7 @@ import {
   quorumSize,
   zoneTolerance,
 } from '@understudy/membership';
+import { sizeChosenBy } from '@understudy/membership/internal';
 import {
   AddedRole,
   type AddMemberRequest,
@@ -107,6 +108,7 @@ class LadderAnswers {
       slack: plan.slack,
       failureTolerance: failureTolerance(view),
       wantedVoters: activeSize === 'auto' ? undefined : activeSize,
+      sizeChosenBy: sizeChosenBy(view, policy.policy),
       zones: { items: zoneTolerance(view) },
       linksAgeMs: ageOf(executor.inspector?.linksCheckedAtMs(view) ?? null),
       paused: policy.policy.paused,

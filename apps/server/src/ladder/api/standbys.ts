@@ -1,4 +1,4 @@
-/** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
+/** The methods about standbys on the client port: their list, their approval and removal, and where a new machine registers. */
 
 import type { Registrar } from '@understudy/cluster/internal/ladder';
 import { formatId, parseId } from '@understudy/cluster/internal/tables';
@@ -18,7 +18,7 @@ export function addStandbyMethods(
   registrar: Registrar,
   clusterView: () => ClusterView,
 ): void {
-  const { standbyList, standbyApprove } = LadderService.methods;
+  const { standbyList, standbyApprove, standbyRemove } = LadderService.methods;
   const list = async () => {
     const nowMs = performance.now();
     const view = clusterView();
@@ -37,11 +37,24 @@ export function addStandbyMethods(
     const approved = standbyMessage(clusterView(), { ...standby, untrusted: undefined }, performance.now());
     return { header: member.header(), standby: approved, changed };
   };
+  const remove = async ({ standby: given }: { standby: string }) => {
+    const standby = theOne(registrar.views(performance.now()), given);
+    const obstacle = whyNotRemovable(standby);
+    if (obstacle !== undefined) throw refuse(StatusCode.FAILED_PRECONDITION, obstacle);
+    const removed = standbyMessage(clusterView(), standby, performance.now());
+    await registrar.forget([standby.registrationId]);
+    return { header: member.header(), standby: removed };
+  };
+  add(standbyRemove, remove);
   add(standbyList, list, true);
   add(standbyApprove, approve, true);
   table.add(StandbyService.methods.locate, async () => ({
     peerUrls: member.state.members.list().flatMap(({ peerUrls }) => peerUrls),
   }));
+}
+
+export function whyNotRemovable({ name, connected }: StandbyView): string | undefined {
+  return connected ? `standby ${name} is running, and would register again; stop it first` : undefined;
 }
 
 /** Reports the machines that wait for an approval, a few by name. */
@@ -68,10 +81,8 @@ function machines(registrar: Registrar): StandbyView[] {
   return [...registrar.views(nowMs), ...registrar.applicants(nowMs)];
 }
 
-/** Any machine may report any name, so an approval never chooses between two. */
+/** Any machine may report any name, so a command never chooses between two. */
 function theOne(standbys: readonly StandbyView[], given: string): StandbyView {
-  const refuse = (code: StatusCode, text: string): RpcError =>
-    new RpcError(code, `understudy: ${text}`, { outcome: 'not-applied' });
   if (given === '') throw refuse(StatusCode.INVALID_ARGUMENT, 'give the name, registration or peer URL of a standby');
   const matching = standbys.filter(({ name, registrationId, peerUrls }) =>
     [name, formatId(registrationId), ...peerUrls].includes(given),
@@ -86,6 +97,10 @@ function theOne(standbys: readonly StandbyView[], given: string): StandbyView {
     StatusCode.FAILED_PRECONDITION,
     `${matching.length} machines are ${quoted}: ${named.join(', ')}; give a registration or peer URL that only one has`,
   );
+}
+
+function refuse(code: StatusCode, text: string): RpcError {
+  return new RpcError(code, `understudy: ${text}`, { outcome: 'not-applied' });
 }
 
 function describe({ name, peerUrls }: StandbyView): string {

@@ -11,7 +11,7 @@ import { migrationProblems } from '../migration-status.js';
 import { certificateProblems } from './certificate-problems.js';
 import { DETECTORS } from './detectors.js';
 
-/** The share of the quota at which the alert UnderstudyQuotaNearlyFull fires too. */
+/** The share of the quota or of the memory at which their alerts fire too. */
 const NEARLY_FULL = 0.8;
 
 /** The conditions that are problems of the same name, without details. */
@@ -48,7 +48,7 @@ export function ownProblems(member: Member): Problem[] {
     const detail = member.state.integrity.status().corruption?.detail ?? 'its whole state is being replaced';
     problems.push(obstacle === '' ? problemOf('repairing', self, detail) : problemOf('repair-blocked', self, obstacle));
   }
-  return problems;
+  return [...problems, ...(member.watchedProblems ?? []).flatMap((current) => current())];
 }
 
 export function keptDataProblem(machine: Parameters<typeof problemOf>[1], { names, bytes }: KeptData): Problem {
@@ -66,14 +66,24 @@ export function storeAlarms(state: ReplicatedState, shortage: string | null = nu
     );
 }
 
-/** The warning that precedes NOSPACE. */
-export function quotaProblems(member: Member): Problem[] {
+/** The warning that precedes NOSPACE, for the limit that comes first. */
+export function spaceProblems(member: Member): Problem[] {
   const { state } = member;
-  const share = quotaShare(member);
-  if (share <= NEARLY_FULL || storeAlarms(state).some(({ code }) => code === 'NOSPACE')) return [];
-  return [
-    withRevision(problemOf('quota-nearly-full', null, `${Math.round(100 * share)}% of its quota is used`), state),
-  ];
+  const [quota, memory] = [quotaShare(member), member.memory.usedShare()];
+  if (Math.max(quota, memory) <= NEARLY_FULL || state.mvcc.alarms.active(AlarmType.noSpace)) return [];
+  const problem =
+    quota >= memory
+      ? problemOf('quota-nearly-full', null, `${Math.round(100 * quota)}% of its quota is used`)
+      : problemOf(
+          'memory-nearly-full',
+          null,
+          `it takes ${Math.round(100 * memory)}% of what the smallest voter has for it`,
+        );
+  const { revision, compactedRevision } = state.mvcc;
+  if (compactedRevision < revision)
+    return [{ ...withRevision(problem, state), command: { args: ['compact', String(revision)] } }];
+  const raise = quota >= memory ? 'raise --quota-backend-bytes on all members' : 'give the voters more memory';
+  return [{ ...problem, remedy: `No history is left to discard. Delete keys and compact, or ${raise}.` }];
 }
 
 /** Makes the remedy's command ready to paste. */
@@ -89,6 +99,7 @@ function withDisarmAdvice(alarm: Problem, member: Member): Problem {
   const usage = `${member.config.name} uses only ${Math.round(100 * share)}% of its quota`;
   return {
     ...alarm,
+    command: { args: ['alarm', 'disarm'] },
     remedy: `Run "ctl alarm disarm": ${usage}. If the alarm returns, check the quota and the disk of each member, or delete keys and compact.`,
   };
 }

@@ -102,6 +102,7 @@ const WORDS: ReadonlyMap<string, Words<object>> = new Map([
   row(ladder.pause, () => say('pause', 'pause')),
   row(ladder.resume, () => say('resume', 'resume')),
   row(ladder.standbyApprove, ({ standby }) => say('approve', 'standby approve', standby)),
+  row(ladder.standbyRemove, ({ standby }) => say('remove-standby', 'standby remove', standby)),
   ...[MaintenanceService.methods.moveLeader, ladder.transferLeadership].map((method) =>
     row(method, ({ targetId }, { state }) => say('move-leader', 'move-leader', nameById(state, targetId))),
   ),

@@ -38,7 +38,7 @@ export class OwnReport {
 
   async take(): Promise<MemberReport> {
     if (performance.now() >= this.#measureAtMs) await withTimeout(this.#measure(), DISK_WAIT_MS);
-    const { id, node, state, config, metrics } = this.#deps.member;
+    const { id, node, state, config, metrics, memory } = this.#deps.member;
     const { onDisk, inUse } = stateSizes(state);
     const { lastIndex, applied } = node.status();
     return {
@@ -49,6 +49,7 @@ export class OwnReport {
       diskBytes: onDisk,
       usedBytes: inUse,
       quotaBytes: config.quotaBackendBytes,
+      memoryPercent: Math.round(100 * memory.usedShare()),
       freeBytes: this.#freeBytes,
       keys: state.mvcc.stats().keys,
       lastIndex,

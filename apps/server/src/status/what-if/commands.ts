@@ -22,6 +22,7 @@ import type { WhatIfCommand } from '@understudy/protocol';
 import { canonicalPeerUrls } from '../../ladder/api/cluster-service.js';
 import { DEFAULT_LEAVE_MS } from '../../ladder/api/departure-service.js';
 import { invalid, promotionOf } from '../../ladder/api/ladder-service.js';
+import { whyNotRemovable } from '../../ladder/api/standbys.js';
 import { withAutomaticSize } from './carry-out.js';
 import { isMember, labelOf, machineNamed, quoted } from './machines.js';
 import { type Model, type ModelMember, withLeader, withMembers, withStandby } from './model.js';
@@ -107,6 +108,14 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     const approved = withStandby(model, machine.registrationId, { untrusted: undefined });
     return { ok: true, text: `standby ${labelOf(machine)} is approved`, model: approved };
   },
+  'remove-standby': (model, command) => {
+    const machine = machineNamed(model, command.machine);
+    if (isMember(machine)) return { ok: false, text: `${labelOf(machine)} is a member, not a standby` };
+    const obstacle = whyNotRemovable(machine);
+    if (obstacle !== undefined) return { ok: false, text: obstacle };
+    const removed = withTables(model, ({ standbys }) => standbys.forget({ registrations: [machine.key] }));
+    return { ok: true, text: `standby ${labelOf(machine)} is removed`, model: removed };
+  },
   pause: (model) => ({
     ok: true,
     text: 'the automation is paused',
@@ -144,7 +153,7 @@ function add(model: Model, command: WhatIfCommand, options: CheckOptions): Tried
 
 function replace(model: Model, old: ModelMember, command: WhatIfCommand): Tried {
   if (command.peerUrls.length === 0) return drain(model, old, checkReplaceBySpare(model, old.id, model.policy));
-  const machine = newcomer(model, command, '');
+  const machine = newcomer(model, command, command.name ?? '');
   const check = checkReplace(
     model,
     { id: model.lastId + 1, peerUrls: machine.peerUrls, replaces: old.id },

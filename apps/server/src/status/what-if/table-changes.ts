@@ -20,6 +20,8 @@ import type { Model, ModelMember, ModelStandby } from './model.js';
 
 /** The name of a new member whose machine is not known. */
 export const NEW_MEMBER = 'the new member';
+/** The key of such a member. */
+export const NEW_KEY = 'new';
 
 export function withTables(model: Model, change: (tables: Tables) => void): Model {
   const tables = copyTables(model.tables);
@@ -93,7 +95,7 @@ function started({ peerUrls, zone }: MemberRecord, model: Model): Omit<ModelMemb
   return {
     ...MEMBER_DEFAULTS,
     ...copying,
-    key: standby?.key ?? 'new',
+    key: standby?.key ?? NEW_KEY,
     name: standby?.name ?? NEW_MEMBER,
     zone: zone || (standby?.zone ?? ''),
     ordinal: standby?.ordinal ?? null,

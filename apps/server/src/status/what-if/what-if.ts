@@ -10,6 +10,7 @@ import type { Member } from '../../member/member.js';
 import { tryCommand } from './commands.js';
 import { labelOf, machineNamed, machinesIn } from './machines.js';
 import { type Model, modelOf } from './model.js';
+import { outcomeOf } from './outcome.js';
 import type { SlowDisks } from './slow-disks.js';
 import { summaryOf } from './summary.js';
 import { withPolicy } from './table-changes.js';
@@ -59,9 +60,11 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest, disks?: SlowDis
     else if (given.ok) timeline.note('command', given.text, given.model);
     else refusal = timeline.withNames(given.text);
   }
+  const commanded = timeline.model;
   const isComplete = timeline.play();
+  const outcome = refusal === '' ? outcomeOf(model, commanded, isComplete ? timeline : undefined) : undefined;
   const response = answer(deps.member, timeline, refusal, isComplete);
-  return { ...response, assumptions: [...response.assumptions, ...unverifiedVoters(model, timeline.model)] };
+  return { ...response, outcome, assumptions: [...response.assumptions, ...unverifiedVoters(model, timeline.model)] };
 }
 
 /** One assumption for each machine that gets a vote without having been found fit. */

@@ -1,0 +1,89 @@
+/** Problems with the number of voters. A suggested size is odd, and never gives up the last failure tolerance. */
+import { countSuccessors } from '../commands/successors.js';
+import { MAX_ACTIVE_SIZE } from '../planner/fix-size.js';
+import { wantsOwnPlace } from '../planner/promotion.js';
+import { assess } from '../planner/situation.js';
+import type { Policy } from '../policy/policy.js';
+import { checkPromote } from '../rules/promote-check.js';
+import { type ClusterView, MemberRole, membersInRole } from '../view/cluster-view.js';
+import { memberArgument } from './member-argument.js';
+import { type Problem, problemOf } from './problem.js';
+import { commandLine, setSize, withCommand } from './remedy.js';
+
+/** Undefined while `activeSize` is `auto`. */
+export function sizeChosenBy(view: ClusterView, policy: Policy): 'operator' | 'leader' | 'replicas' | undefined {
+  if (policy.activeSize === 'auto') return undefined;
+  if (assess(view, policy, 0).followsCommands) return 'leader';
+  return view.replicas != null || policy.activeSizeBy === 'automation' ? 'replicas' : 'operator';
+}
+
+/** The largest odd size that the present voters fill. Undefined if it survives no failure, or if replicas set the size. */
+export function oddSize(view: ClusterView, policy: Policy): number | undefined {
+  const count = Math.min(assess(view, policy, 0).staying.length, MAX_ACTIVE_SIZE);
+  if (count < 3 || sizeChosenBy(view, policy) === 'replicas') return undefined;
+  return count % 2 === 0 ? count - 1 : count;
+}
+
+export function underSizeProblems(view: ClusterView, policy: Policy): Problem[] {
+  const voters = membersInRole(view, MemberRole.Voter).length;
+  const { activeSize } = policy;
+  if (activeSize === 'auto' || voters >= activeSize) return [];
+  return [
+    withWayToSize(problemOf('under-size', null, `${voters} of ${activeSize}`), view, policy, activeSize - voters),
+  ];
+}
+
+function withWayToSize(problem: Problem, view: ClusterView, policy: Policy, missing: number): Problem {
+  const learners = membersInRole(view, MemberRole.Learner).filter(({ answers }) => answers);
+  const hasSpares =
+    countSuccessors({ ...view, members: view.members.filter(({ answers }) => answers) }, policy) >= missing;
+  if (hasSpares && policy.paused) return afterResume(problem);
+  if (learners.filter(({ promotion }) => promotion === 'auto' || promotion === 'join').length >= missing)
+    return { ...problem, remedy: 'Enough learners are running; the status shows what their promotion waits for.' };
+  if (hasSpares) return { ...problem, remedy: 'Enough spares are running; the status shows what they wait for.' };
+  const start = `Start ${missing === 1 ? 'another machine' : `${missing} more machines`} with --join`;
+  const size = oddSize(view, policy);
+  if (size !== undefined) return withCommand(problem, setSize(size), (command) => `${start}, or run ${command}.`);
+  const ready = learners.find(({ id, draining }) => !draining && checkPromote(view, id, policy).ok);
+  if (ready === undefined || missing > 1) return { ...problem, remedy: `${start}, or lower activeSize.` };
+  const args = ['member', 'promote', memberArgument(ready, view.members)];
+  return withCommand(problem, args, (command) => `${start}, or run ${command}.`);
+}
+
+export function overSizeProblems(view: ClusterView, policy: Policy): Problem[] {
+  const { staying, target, excess, followsCommands } = assess(view, policy, 0);
+  if (staying.length <= target) return [];
+  const problem = problemOf('over-size', null, `${staying.length} instead of ${target}`);
+  // The leader does not shrink to two voters.
+  if (followsCommands || (excess === staying.length - target && target !== 2))
+    return [
+      policy.paused ? afterResume(problem) : { ...problem, remedy: 'The status shows what the leader does next.' },
+    ];
+  if (sizeChosenBy(view, policy) === 'replicas')
+    return [{ ...problem, remedy: 'Demote a voter, or scale the replicas.' }];
+  const size = oddSize(view, policy) ?? target;
+  if (size !== staying.length)
+    return [
+      withCommand(problem, setSize(size), (command) => `Drain a voter, or run ${command} to let the leader choose.`),
+    ];
+  const back = target % 2 === 0 ? '' : ` To return to ${target}, run "${commandLine(setSize(target))}".`;
+  return [withCommand(problem, setSize(size), (command) => `To keep them, run ${command}.${back}`)];
+}
+
+/** Only if the voters are as many as wanted, and no other is about to come or go. */
+export function evenVoterProblems(view: ClusterView, policy: Policy): Problem[] {
+  const situation = assess(view, policy, 0);
+  const { voters, leaving, learners, target, followsCommands } = situation;
+  const grows = followsCommands && learners.some((one) => one.answers && wantsOwnPlace(situation, one));
+  if (voters.length % 2 === 1 || voters.length !== target || leaving.length > 0 || grows) return [];
+  const problem = problemOf('even-voters', null, `${target} survive no more failures than ${target - 1}`);
+  const size = oddSize(view, policy);
+  const grow = followsCommands ? 'Add a voter' : `Raise activeSize to ${target + 1} with another machine`;
+  if (size === undefined) return [{ ...problem, remedy: `${grow}.` }];
+  const others = followsCommands ? `${grow}, drain one` : grow;
+  return [withCommand(problem, setSize(size), (command) => `${others}, or run ${command}.`)];
+}
+
+function afterResume(problem: Problem): Problem {
+  return withCommand(problem, ['resume'], (command) => `Run ${command}, so that the leader can correct that.`);
+}
