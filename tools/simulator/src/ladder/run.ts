@@ -1,6 +1,7 @@
 /**
  * A random run for the ladder: machines fail, return, flap, lag, lose their disks and change zones, an operator sends
  * commands, and leaders crash in the middle of changes. Then nothing happens any more, and the open work must finish.
+ * A cluster of three or five voters and a few standbys first goes through some procedures of the guide.
  */
 
 import type { Plan } from '@understudy/membership';
@@ -12,16 +13,22 @@ import { DirectClient } from '../machines/direct-client.js';
 import { type Fleet, withFleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import { Random } from '../random.js';
-import { type Broken, violationOf } from '../violation.js';
+import { type Broken, Violation, violationOf } from '../violation.js';
 import { CheckedFleet } from './checked-fleet.js';
+import { Guide } from './guide.js';
+import { PROCEDURES, resize } from './procedures.js';
+import { expectRemedy } from './remedies.js';
+import { Terminal } from './terminal.js';
 
 const STEPS = 16;
+const GUIDE_ROUNDS = 4;
 const ZONES = ['a', 'b', 'c', 'd', 'e'];
 /** The delays are short, so that they end within a run. */
+const SHORT_DELAYS = ['removeDelay=40s', 'learnerStall=20s'];
 const FLAGS = [
   '--heartbeat-interval=200',
   '--election-timeout=1000',
-  '--policy=failoverAfter=5s stabilizationTime=2s removeDelay=40s learnerStall=20s removalWindow=20s',
+  `--policy=failoverAfter=5s stabilizationTime=2s removalWindow=20s ${SHORT_DELAYS.join(' ')}`,
 ];
 const SETTINGS = [
   ...[1, 3, 3, 5, 7, 9, 'auto'].map((size) => `activeSize=${size}`),
@@ -32,7 +39,7 @@ const SETTINGS = [
 
 interface LadderResult {
   readonly violation: Broken | null;
-  /** The kinds of actions that were planned. */
+  /** The kinds of actions that were planned, and `remedy CODE` for each problem whose command was run. */
   readonly actions: readonly string[];
 }
 
@@ -63,15 +70,17 @@ class LadderRun {
     this.injector = new Injector(fleet, { disturbed() {} });
   }
 
-  async play(voters: number): Promise<ReadonlySet<string>> {
+  async play(voters: number): Promise<string[]> {
     const { checked, fleet, random } = this;
     const zones = ZONES.slice(0, random.integer(1, ZONES.length));
-    const machines = voters + random.pick([0, 1, 2, 3, 5, 8]);
+    const machines = voters + random.pick([0, 0, 1, 1, 2, 3, 5, 8]);
     while (fleet.machines.length < machines) fleet.add(1, { zone: random.pick(zones) });
     for (const machine of fleet.machines) machine.start();
     await checked.run(5_000);
     const client = new DirectClient(fleet);
     const writes = new Writes(fleet, client);
+    const isTypical = (voters === 3 || voters === 5) && machines <= voters + 3;
+    const remedied = isTypical ? await this.followGuide(voters, writes) : [];
     this.crashesLeaders = true;
     for (let step = 0; step < STEPS; step++) {
       if (fleet.leader !== null) void writes.put(fleet.leader);
@@ -90,8 +99,51 @@ class LadderRun {
       await checked.finishCommands();
       await writes.expectReadable(fleet.machines);
       await expectTolerance(fleet, client, usableMachines(fleet));
+      remedied.push(...(await this.followStatus()));
     }
-    return checked.checker.actions;
+    return [...checked.checker.actions, ...remedied.map((code) => `remedy ${code}`)];
+  }
+
+  /** Returns the codes of the problems whose commands were run. */
+  private async followGuide(voters: number, writes: Writes): Promise<string[]> {
+    const { checked, fleet, injector, random } = this;
+    const site = {
+      newMachine: () => this.newMachine(),
+      wipe: (machine: Machine) => this.wipe(machine),
+      crashLeader: () => this.crashLeader(),
+      slowDown: () =>
+        injector.inject({ at: 0, kind: 'lag', target: 'leader', ways: 'in', byMs: 80, share: 1, ms: 2_000 }),
+    };
+    const guide = new Guide(checked, random, site, voters);
+    await guide.verify();
+    // An operator of the guide is quicker than these delays.
+    await checked.operator.setPolicy('removeDelay=default', 'learnerStall=default', 'maxLearners=16');
+    // The guide begins with this step, which operators skip.
+    if (random.chance(0.4)) await resize(guide);
+    for (let round = 0; round < GUIDE_ROUNDS; round++) {
+      void writes.put(fleet.leader as Machine);
+      await random.pick(PROCEDURES)(guide);
+      if (random.chance(0.6)) await guide.followAdvice();
+    }
+    await checked.operator.setPolicy(...SHORT_DELAYS, 'maxLearners=default');
+    return [...guide.remedied];
+  }
+
+  /** The same for one problem that the faults and the random commands have left. */
+  private async followStatus(): Promise<string[]> {
+    const terminal = new Terminal(this.checked);
+    const advised = (await terminal.problems()).filter(({ command }) => command !== undefined);
+    if (advised.length === 0) return [];
+    // Most runs end with drained machines, which would crowd out the other problems.
+    const others = advised.filter(({ code }) => code !== 'standby-drained');
+    const problem = this.random.pick(others.length > 0 ? others : advised);
+    await expectRemedy(terminal, problem, async (args) => {
+      await terminal.run(args).catch(({ message }: Error) => {
+        throw new Violation('step-accepted', `${args.join(' ')}: ${message}`);
+      });
+      await this.checked.settle();
+    });
+    return [problem.code];
   }
 
   private async event(): Promise<void> {
