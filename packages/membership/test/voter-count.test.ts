@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type MemberView, type Policy, redundancyProblems } from '../src/index.js';
+import { checkDrain, type MemberView, type Policy, redundancyProblems } from '../src/index.js';
 import {
   checkReplaceBySpare,
   commandLine,
@@ -58,6 +58,12 @@ it('a replacement whose voter is gone fills a free place, but does not raise the
   const late = learner(9, { promotion: 'join', replaces: 8 });
   const doneWith = (count: number) => planned([...voters(count), late], { activeSize: 3, ...RECORDED }).does;
   expect([doneWith(2), doneWith(3)]).toEqual([['promote 9'], []]);
+});
+
+it('a learner that was a replacement counts as a spare once its voter is gone', () => {
+  const mayDrain = (replaces: number) =>
+    checkDrain(view([...voters(3), learner(9, { replaces })]), 2, policy({ activeSize: 3 })).ok;
+  expect([mayDrain(3), mayDrain(8)]).toEqual([false, true]);
 });
 
 it('a raised size goes to the learner that waits for it, not to a spare', () => {

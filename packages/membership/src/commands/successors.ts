@@ -1,5 +1,6 @@
 /** Counts the machines that could replace a voter without a command: the present learners, and standbys. */
 import { triggersOf, whyUnfit } from '../planner/promotion.js';
+import { replacedBy } from '../planner/situation.js';
 import { describeIneligible, whyIneligible } from '../planner/standby-choice.js';
 import type { Policy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView, type PromoteTriggers } from '../view/cluster-view.js';
@@ -8,7 +9,8 @@ import { isLost } from '../view/fault.js';
 export function countSuccessors(view: ClusterView, policy: Policy): number {
   const learners = view.members.filter((member) => {
     const { join, size } = activeTriggers(member, policy);
-    return (join || size) && whyUnfit(view, member) === undefined;
+    // A learner keeps the mark of a replacement after its voter is gone.
+    return (join || size) && replacedBy({ view }, member) === undefined && whyUnfit(view, member) === undefined;
   });
   const standbys = policy.autoPromote.size ? view.standbys : [];
   return learners.length + standbys.filter((standby) => whyIneligible({ view }, standby) === undefined).length;
@@ -16,11 +18,11 @@ export function countSuccessors(view: ClusterView, policy: Policy): number {
 
 /** Learners that become voters as soon as they are in sync, if the size allows it. */
 export function countJoining(view: ClusterView, policy: Policy): number {
-  return view.members.filter((member) => activeTriggers(member, policy).join).length;
+  return view.members.filter((member) => member.replaces === 0 && activeTriggers(member, policy).join).length;
 }
 
 function activeTriggers(member: MemberView, policy: Policy): PromoteTriggers {
-  const isFree = member.role === MemberRole.Learner && !member.draining && !isLost(member) && member.replaces === 0;
+  const isFree = member.role === MemberRole.Learner && !member.draining && !isLost(member);
   return isFree ? triggersOf(member, policy) : { join: false, size: false, failover: false };
 }
 
