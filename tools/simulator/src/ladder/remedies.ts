@@ -12,6 +12,8 @@ export async function expectRemedy(
   carryOut: (args: readonly string[]) => Promise<void>,
 ): Promise<void> {
   const before = (await terminal.problems()).map(keyOf);
+  // Fewer than three voters survive the loss of no zone either, but the status does not report that.
+  if (problem.code === 'standbys-unused') before.push(keyOf({ ...problem, code: 'zone-majority' }));
   await carryOut(problem.command?.args ?? []);
   const left = (await terminal.problems()).filter(
     (one) => keyOf(one) === keyOf(problem) || (one.severity !== 'info' && !before.includes(keyOf(one))),
