@@ -1,7 +1,7 @@
 // Runs the commands of the manual's pages on deployment, on machines with a network of their own.
 import { type Block, expectOutput, lacks, ServerProcess } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
-import { describeManual, Operator, read, START_VOTERS, threeVoters } from './manual.js';
+import { describeManual, Operator, read, START_VOTERS, threeVoters, withFolder } from './manual.js';
 import { runProgram } from './processes.js';
 
 const AS_ROOT = 'ctl --cacert ca.crt --user root:$(cat root.password)';
@@ -21,7 +21,7 @@ async function startEtcd(operator: Operator, n: number): Promise<ServerProcess> 
   const etcd = new ServerProcess('nsenter', [...operator.machines.on(n), 'etcd', ...flags]);
   onTestFinished(async () => void (await etcd.end('SIGKILL')));
   etcd.start();
-  await operator.sees(n, /is healthy/, `etcdctl --endpoints ${url} endpoint health 2>&1`);
+  await operator.sees(n, /"health":"true"/, `curl -s ${url}/health`);
   return etcd;
 }
 
@@ -35,35 +35,42 @@ async function whileCopying(operator: Operator, copy: Block, next: () => Promise
 }
 
 describeManual('deployment', () => {
-  it('sets up three voters and a standby', async () => {
+  it.skipIf(lacks('openssl'))('sets up three voters, a standby and a user', async () => {
     const operator = await Operator.of(4);
     const next = read('machines.md');
-    for (const block of [next(), next(), next(), next()]) await operator.follow(block);
-    expect(await operator.run(4, 'ctl get hello')).toBe('hello\nworld\n');
+    for (const block of [next(), next(), next(), next(), next(), next()]) await operator.follow(block);
+    expect(await operator.run(4, 'ctl --endpoints 127.0.0.1:2379 get hello')).toBe('hello\nworld\n');
+    await operator.follow(read('security.md', 'Add users')());
+    await operator.follow(read('security.md', 'Check the permissions')(), { fails: true });
   });
 
-  it.skipIf(lacks('openssl'))('sets up voters, a standby and a learner with TLS and authentication', async () => {
-    const operator = await Operator.of(5);
-    const next = read('security.md');
-    for (const block of [next(), next(), next(), next()]) await operator.follow(block);
+  it.skipIf(lacks('openssl'))(
+    "sets up voters, a standby and a learner with the operator's own certificates",
+    async () => {
+      const operator = await Operator.of(5);
+      const next = read('reference/own-setup.md');
+      // Other tests start the cluster without TLS.
+      next();
+      for (const block of [next(), next(), next(), next()]) await operator.follow(block);
 
-    const refusal = async (ctl: string) => (await operator.attempt(1, `${ctl} put other x`)).stderr;
-    expect(await refusal('ctl --cacert ca.crt --user app:$(cat app.password)')).toContain('permission denied');
-    expect(await refusal('ctl --cacert ca.crt')).toContain('user name is empty');
-    expect(await refusal(`${AS_ROOT} --endpoints 10.0.0.3:2379`)).toBe('');
+      const refusal = async (ctl: string) => (await operator.attempt(1, `${ctl} put other x`)).stderr;
+      expect(await refusal('ctl --cacert ca.crt --user app:$(cat app.password)')).toContain('permission denied');
+      expect(await refusal('ctl --cacert ca.crt')).toContain('user name is empty');
+      expect(await refusal(`${AS_ROOT} --endpoints 10.0.0.3:2379`)).toBe('');
 
-    const [startStandby, status, addLearner, startLearner, promote] = [next(), next(), next(), next(), next()];
-    for (const block of [startStandby, status, addLearner, startLearner]) await operator.follow(block);
-    await operator.sees(1, /n5 +learner +in sync/, `${AS_ROOT} status`);
-    await operator.follow(promote, { repeat: true });
-    await operator.sees(1, /4 of 4 voters answer/, `${AS_ROOT} status`);
-    for (const n of [4, 5]) {
-      await operator.sees(1, /^hello$/m, `${AS_ROOT} --endpoints 10.0.0.${n}:2379 get app/greeting`);
-    }
-  });
+      const [startStandby, status, addLearner, startLearner, promote] = [next(), next(), next(), next(), next()];
+      for (const block of [startStandby, status, addLearner, startLearner]) await operator.follow(block);
+      await operator.sees(1, /n5 +learner +in sync/, `${AS_ROOT} status`);
+      await operator.follow(promote, { repeat: true });
+      await operator.sees(1, /4 of 4 voters answer/, `${AS_ROOT} status`);
+      for (const n of [4, 5]) {
+        await operator.sees(1, /^hello$/m, `${AS_ROOT} --endpoints 10.0.0.${n}:2379 get app/greeting`);
+      }
+    },
+  );
 
   it.skipIf(lacks('etcd', 'etcdctl'))('migrates a running etcd, after an abort', async () => {
-    const operator = await Operator.of(4);
+    const operator = await withFolder(4);
     const next = read('move-from-etcd.md', 'Move a running etcd');
     const [copy, cutOver, abort] = [next(), next(), next()];
     const etcd = await startEtcd(operator, 4);
@@ -76,7 +83,7 @@ describeManual('deployment', () => {
   });
 
   it.skipIf(lacks('etcd', 'etcdctl'))('migrates a snapshot of etcd', async () => {
-    const operator = await Operator.of(4);
+    const operator = await withFolder(4);
     const next = read('move-from-etcd.md', 'Move a snapshot');
     await startEtcd(operator, 4);
     await operator.run(1, `${AT_ETCD} put hello world`);
@@ -94,6 +101,8 @@ describeManual('deployment', () => {
     await operator.follow(next());
     await operator.server(1).stop();
     await startEtcd(operator, 1);
-    expect(await operator.run(1, 'etcdctl --endpoints 10.0.0.1:2379 get hello')).toBe('hello\nworld\n');
+    expect(
+      await operator.run(1, 'etcdctl --endpoints 10.0.0.1:2379 --user root:$(cat cluster/root.password) get hello'),
+    ).toBe('hello\nworld\n');
   });
 });

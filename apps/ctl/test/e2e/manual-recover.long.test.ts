@@ -1,8 +1,16 @@
 // Runs the commands of the manual's pages on upgrades and recovery, on machines with a network of their own.
-import { existsSync } from 'node:fs';
 import { type Block, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
-import { blocksOf, describeManual, Operator, read, START_VOTERS, threeVoters } from './manual.js';
+import {
+  blocksOf,
+  describeManual,
+  Operator,
+  read,
+  START_PLAIN,
+  START_VOTERS,
+  threeVoters,
+  withFolder,
+} from './manual.js';
 
 /** Up to `count` values of 1 MB that do not compress. Ends with the first put that fails. */
 const putLarge = (prefix: string, count: number): string => `
@@ -12,8 +20,7 @@ const putLarge = (prefix: string, count: number): string => `
   done`;
 
 const VOTERS = [1, 2, 3];
-/** The manual's backup volume is mounted below this. */
-const BACKUPS = '/var/backups';
+const BACKUP_FLAGS = '--backup-url file:///var/backups/understudy/prod --backup-key-file backup.key';
 
 /** A cluster of the manual, and what the pages tell its operator to change in their commands. */
 interface Setup {
@@ -25,16 +32,36 @@ interface Setup {
   adapt(commands: string): string;
 }
 
-const PLAIN: Setup = {
-  name: 'without TLS',
+const FOLDER: Setup = {
+  name: 'with a cluster folder',
   isSkipped: false,
   start: START_VOTERS,
   create: () => threeVoters(5),
   adapt: (commands) => commands,
 };
 
-const [CERTIFICATES = '', START_WITH_TLS = '', USERS = ''] = blocksOf('security.md').map(({ commands }) => commands);
-const TLS_FLAGS = START_WITH_TLS.slice(START_WITH_TLS.indexOf('--cert-file'));
+/** The differences that the reference lists for a cluster without a folder. */
+function withoutFolder(commands: string, start: string): string {
+  const [peer] = start.match(/https?:\/\/10\.0\.0\.1:2380/) ?? [];
+  const joining = start.replace(/^# on .*\n/, '').replace(/--bootstrap-expect 3 --join \S+/, `--join ${peer}`);
+  return commands
+    .replace(/^ctl backup (list|verify|restore)/gm, `$& ${BACKUP_FLAGS}`)
+    .replace(/^ctl \w+ restore.*/m, `$& --name n1 --initial-advertise-peer-urls ${peer} --initial-cluster n1=${peer}`)
+    .replace(/^understudy --cluster-dir.*/m, () => joining.replace('name=n1', ''))
+    .replace('cluster/backup.key', 'backup.key');
+}
+
+const PLAIN: Setup = {
+  name: 'without TLS',
+  isSkipped: false,
+  start: START_PLAIN,
+  create: () => threeVoters(5, START_PLAIN),
+  adapt: (commands) => withoutFolder(commands, START_PLAIN),
+};
+
+const [, CERTIFICATES = '', START_WITH_TLS = '', USERS = ''] = blocksOf('reference/own-setup.md').map(
+  ({ commands }) => commands,
+);
 const SECURE: Setup = {
   name: 'with TLS and authentication',
   isSkipped: lacks('openssl'),
@@ -47,10 +74,10 @@ const SECURE: Setup = {
     return operator;
   },
   adapt: (commands) =>
-    commands
-      .replace(/^ctl /m, 'export UNDERSTUDYCTL_CACERT=ca.crt UNDERSTUDYCTL_USER=root:$(cat root.password)\n$&')
-      .replace(/http(?=:\/\/[^:]+:(2379|2380))/g, 'https')
-      .replace(/(--join \S+)\n/, (_, join) => `${join} ${TLS_FLAGS}`),
+    withoutFolder(commands, START_WITH_TLS).replace(
+      /^ctl /m,
+      'export UNDERSTUDYCTL_CACERT=ca.crt UNDERSTUDYCTL_USER=root:$(cat root.password)\n$&',
+    ),
 };
 
 /** Like `read`, with the commands for that setup. */
@@ -66,11 +93,10 @@ const withFlags = (commands: string, flags: string): string => `${commands.trimE
 
 /** Returns the flags that the servers have gained. */
 async function enableBackups(operator: Operator, setup: Setup): Promise<string> {
-  const mount = `mkdir -p ../volume/understudy; mount --bind ../volume ${BACKUPS}`;
-  for (const n of [...VOTERS, 5]) await operator.run(n, mount);
-  const next = read('backup.md', 'Enable backups');
-  await operator.follow(next());
-  const [, flags = ''] = next().commands.split('understudy ... ');
+  const flags = setup === FOLDER ? '' : BACKUP_FLAGS;
+  const edit = "sed -i 's/^#\\(backup-url.*\\)/\\1\\/prod/' cluster/understudy.yaml";
+  for (const n of [...VOTERS, 5])
+    await operator.run(n, setup === FOLDER ? edit : `echo ${'5a'.repeat(32)} > backup.key`);
   for (const n of VOTERS) {
     await operator.server(n).stop();
     await operator.follow(withFlags(setup.start, flags), { on: [n] });
@@ -118,12 +144,12 @@ describeManual('upgrades and recovery', () => {
       if (asked.includes('NEW')) operator.installed.delete(n);
       else operator.installed.set(n, former);
       await operator.server(n).stop();
-      await operator.follow(START_VOTERS, { on: [n] });
+      await operator.follow(START_PLAIN, { on: [n] });
       await operator.sees(n, /^ok\n/, check.replace('10.0.0.1', `10.0.0.${n}`));
       await operator.run(n, `ctl put count/${operator.server(n).pid} x`);
     }
     for (const n of [1, 2, 3]) operator.installed.set(n, former);
-    await operator.follow(START_VOTERS);
+    await operator.follow(START_PLAIN);
 
     for (const n of [1, 2, 3]) await install(n, upgrade);
     await operator.sees(1, /the cluster has version \d+, not yet \d+/, check);
@@ -132,7 +158,31 @@ describeManual('upgrades and recovery', () => {
     expect(JSON.parse(await operator.run(1, 'ctl get count/ --prefix -w json'))).toMatchObject({ count: 6 });
   });
 
-  for (const setup of [PLAIN, SECURE]) {
+  it.skipIf(lacksReleases() || SECURE.isSkipped)(
+    'upgrades a secured cluster with no refused call and no problem',
+    async () => {
+      const former = await releasedServer({ version: 5, commit: '8ff52d69' });
+      const operator = await Operator.of(5);
+      const machines = [4, 1, 2, 3];
+      const start = withFlags(START_WITH_TLS, '--trusted-ca-file ca.crt');
+      const ctl = 'ctl --cacert ca.crt --cert n5.crt --key n5.key --endpoints';
+      for (const n of machines) operator.installed.set(n, former);
+      await operator.follow(CERTIFICATES);
+      await operator.follow(start, { on: machines });
+      for (const n of machines) {
+        operator.installed.delete(n);
+        await operator.server(n).stop();
+        await operator.follow(start, { on: [n] });
+        await operator.sees(5, /^(?!.*PROBLEMS).*Healthy.*n4 +standby +ready/s, `${ctl} 10.0.0.1:2379 status`);
+        for (const at of machines) await operator.run(5, `${ctl} 10.0.0.${at}:2379 put hello ${n}`);
+        // The new release then leads machines of the former one.
+        await operator.run(5, `${ctl} 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 move-leader n1`);
+      }
+      await operator.sees(5, /Security: closed/, `${ctl} 10.0.0.4:2379 status`);
+    },
+  );
+
+  for (const setup of [FOLDER, PLAIN, SECURE]) {
     describe.skipIf(setup.isSkipped)(setup.name, () => {
       it('recovers a lost quorum', async () => {
         const operator = await setup.create();
@@ -146,7 +196,7 @@ describeManual('upgrades and recovery', () => {
         await operator.sees(3, /^hello\nworld\n/, setup.adapt('ctl get hello'));
       });
 
-      it.skipIf(!existsSync(BACKUPS))('backs up, runs a drill, and restores', async () => {
+      it('backs up, runs a drill, and restores', async () => {
         const operator = await setup.create();
         const flags = await enableBackups(operator, setup);
         const check = readFor(setup, 'backup.md', 'Check the backups');
@@ -154,17 +204,16 @@ describeManual('upgrades and recovery', () => {
         await operator.follow(check(), { varies: [/\bn\d\b/], repeat: true });
         await operator.follow(check(), { varies: [/\| +\d+( to \d+)? (?=\|)/] });
 
-        const drill = read('backup.md', 'Run a restore drill');
-        const login = setup === SECURE ? '--user root:$(cat root.password)' : '';
-        await operator.run(1, 'scp backup.key 10.0.0.5:');
+        const drill = readFor(setup, 'backup.md', 'Run a restore drill');
         await operator.follow(drill());
-        const get = drill();
-        await operator.follow({ ...get, commands: withFlags(get.commands, login) });
+        await operator.follow(drill());
 
         await loseTwoVoters(operator);
-        const compare = `ctl recover n1.understudy --dry-run ${flags.match(/--backup-url \S+/)}`;
+        const compare = `ctl recover n1.understudy --dry-run ${flags.match(/--backup-url \S+/) ?? ''}`;
         expect(await operator.run(1, compare)).toMatch(/^backups: (not|may be) newer/m);
-        await operator.follow(readFor(setup, 'disasters.md', 'Restore a backup')(), { varies: [/\d users/] });
+        await operator.follow(readFor(setup, 'disasters.md', 'Restore a backup')(), {
+          varies: [/\d users? and \w+ policy/],
+        });
         await startNewCluster(operator, setup, flags);
         await operator.sees(1, /(Finished.*\n){3}/, setup.adapt('ctl defrag --cluster --command-timeout 10m'));
         await operator.sees(1, /has uploaded/, setup.adapt('ctl backup now'));
@@ -182,14 +231,30 @@ describeManual('upgrades and recovery', () => {
     });
   }
 
+  it('restores a backup onto new addresses, once the folder lists them', async () => {
+    const operator = await withFolder(6, { backups: true });
+    await operator.follow(START_VOTERS);
+    await operator.run(1, 'ctl put hello world');
+    await operator.sees(1, /has uploaded/, 'ctl backup now');
+    await Promise.all(VOTERS.map((n) => operator.server(n).end('SIGKILL')));
+
+    expect((await operator.attempt(4, 'ctl backup restore')).stderr).toContain('must name this machine');
+    await operator.run(1, "sed -i 's/^machines.*/machines: [10.0.0.4, 10.0.0.5, 10.0.0.6]/' cluster/understudy.yaml");
+    await operator.copyFolder();
+    await operator.run(5, 'ctl backup restore');
+    await operator.follow(START_VOTERS, { on: [4, 5, 6] });
+    await operator.sees(1, /Healthy.*3 of 3 voters answer.*Security: closed/s);
+    await expectRestoredKey(operator, FOLDER);
+  });
+
   it('restores all voters at once', async () => {
-    const operator = await threeVoters();
+    const operator = await threeVoters(3, START_PLAIN);
     await operator.run(1, 'ctl snapshot save backup.db; scp backup.db 10.0.0.2:; scp backup.db 10.0.0.3:');
     await operator.run(1, 'ctl put hello later');
     await loseTwoVoters(operator);
 
     await operator.follow(read('reference/backup.md')());
-    await operator.follow(START_VOTERS);
+    await operator.follow(START_PLAIN);
     await operator.sees(1, /3 of 3 voters answer/);
     await expectRestoredKey(operator, PLAIN);
   });
@@ -197,7 +262,7 @@ describeManual('upgrades and recovery', () => {
   it('frees space if the quota is full', async () => {
     const operator = await Operator.of(3);
     const next = read('troubleshooting.md', 'Out of space');
-    await operator.follow(`export UNDERSTUDY_QUOTA_BACKEND_BYTES=3000000\n${START_VOTERS}`, { on: [1, 2, 3] });
+    await operator.follow(`export UNDERSTUDY_QUOTA_BACKEND_BYTES=3000000\n${START_PLAIN}`, { on: [1, 2, 3] });
     expect((await operator.attempt(1, putLarge('old/', 5))).stdout).toContain('mvcc: database space exceeded');
 
     await operator.follow(next(), { repeat: true });
@@ -209,7 +274,7 @@ describeManual('upgrades and recovery', () => {
     const operator = await Operator.of(3);
     const next = read('troubleshooting.md', 'Out of space');
     // So large that only the deleted keys make room for it again.
-    const start = `export UNDERSTUDY_BALLAST_BYTES=${32 * 2 ** 20}\n${START_VOTERS}`;
+    const start = `export UNDERSTUDY_BALLAST_BYTES=${32 * 2 ** 20}\n${START_PLAIN}`;
     await operator.run(1, 'mkdir n1.understudy; mount -t tmpfs -o size=200m none n1.understudy');
     await operator.follow(start, { on: [1, 2, 3] });
     await operator.run(1, putLarge('old/', 45));

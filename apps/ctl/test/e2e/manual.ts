@@ -1,6 +1,6 @@
 // Follows the pages of docs/ as an operator would: each block of commands is typed, as it stands, on the machines that its
 // first line names, and must print the output that the page shows.
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,7 +24,10 @@ const READY = 'ready to serve client requests';
 /** The last lines of a block, if they only look at the cluster and can therefore be repeated. */
 const OBSERVATIONS = /(?<!.)(ctl (--\S+ (\S+ )?)*(status|get|endpoint|(member|standby|alarm|backup) list)\b.*\n)+$/;
 
-const reason = await obstacle();
+/** The manual's backup volume is mounted below this. */
+const BACKUPS = '/var/backups';
+
+const reason = existsSync(BACKUPS) ? await obstacle() : `there is no ${BACKUPS}`;
 
 interface FollowOptions extends Variation {
   /** The machines, if not those that the block names. The page shows the output of the first. */
@@ -50,13 +53,25 @@ export function blocksOf(page: string, heading?: string): Block[] {
   return blocks;
 }
 
-/** The commands that start n1, n2 and n3. */
-export const START_VOTERS = (blocksOf('machines.md')[0] as Block).commands;
+const firstCommands = (page: string, heading: string): string => (blocksOf(page, heading)[0] as Block).commands;
+
+/** The commands that start n1, n2 and n3: from the folder, and with flags but no TLS. */
+export const START_VOTERS = firstCommands('machines.md', 'Start three voters');
+export const START_PLAIN = firstCommands('reference/own-setup.md', 'Start without TLS');
+
+/** Machines that have the guide's folder, and run nothing yet. */
+export async function withFolder(machines: number, { backups = false } = {}): Promise<Operator> {
+  const operator = await Operator.of(machines);
+  const [, init = ''] = firstCommands('machines.md', 'Make the cluster folder').split('\n');
+  await operator.run(1, backups ? init : init.replace(/ --backup-url .*/, ''));
+  await operator.copyFolder();
+  return operator;
+}
 
 /** Three voters with one key, and further machines that run nothing yet. */
-export async function threeVoters(machines = 3): Promise<Operator> {
-  const operator = await Operator.of(machines);
-  await operator.follow(START_VOTERS);
+export async function threeVoters(machines = 3, start = START_VOTERS): Promise<Operator> {
+  const operator = await (start === START_VOTERS ? withFolder(machines) : Operator.of(machines));
+  await operator.follow(start);
   await operator.run(1, 'ctl put hello world');
   return operator;
 }
@@ -82,8 +97,16 @@ export class Operator {
   static async of(count: number): Promise<Operator> {
     const operator = new Operator(await Machines.create(count));
     onTestFinished(() => operator.close());
-    for (let n = 1; n <= count; n++) mkdirSync(operator.home(n));
+    for (let n = 1; n <= count; n++) {
+      mkdirSync(operator.home(n));
+      await operator.run(n, `mkdir -p ../volume/understudy; mount --bind ../volume ${BACKUPS}`);
+    }
     return operator;
+  }
+
+  /** Gives every other machine the cluster folder of n1. */
+  async copyFolder(): Promise<void> {
+    await this.run(1, 'for home in ../10.0.0.[2-9]; do cp -rp cluster $home; done');
   }
 
   /**
@@ -156,13 +179,14 @@ export class Operator {
     expect(server.output).not.toContain('this machine publishes');
   }
 
-  /** A shell in the machine's home, with the programs that the manual installs. */
+  /** A shell in the machine's home, with the programs and the variable that the manual sets up. */
   private shellOn(n: number, script: string): string[] {
     const programs = `
       understudy() { exec '${process.execPath}' '${this.installed.get(n) ?? SERVER_BIN}' "$@"; }
       ctl() { '${process.execPath}' '${CTL}' "$@"; }
-      scp() { for to; do :; done; while [ $# -gt 1 ]; do cp "$1" "../\${to%:}/"; shift; done; }`;
-    return [...this.machines.on(n), 'sh', '-ec', `${programs}\ncd '${this.home(n)}'\n${script}`];
+      scp() { for to; do :; done; while [ $# -gt 1 ]; do [ "$1" = -rp ] || cp -rp "$1" "../\${to%:}/"; shift; done; }`;
+    const variable = '[ ! -d cluster ] || export UNDERSTUDYCTL_CLUSTER_DIR=cluster';
+    return [...this.machines.on(n), 'sh', '-ec', `${programs}\ncd '${this.home(n)}'\n${variable}\n${script}`];
   }
 
   private home(n: number): string {
@@ -185,5 +209,5 @@ function adapted(commands: string, n: number): string {
   return commands
     .replace(/^name=n\d/m, `name=n${n}`)
     .replace(/ address=[\d.]+/, ` address=10.0.0.${n}`)
-    .replace(/ zone=[a-c]/, ` zone=${'abc'[(n - 1) % 3]}`);
+    .replace(/(?<=^# on .* and [\s\S]*zone[= ])[a-c]\b/m, 'abc'.charAt((n - 1) % 3));
 }

@@ -1,13 +1,17 @@
 /** The unit of `deploy/`, and servers with its environment file. A socket of the test takes the place of systemd's. */
+
 import { spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { freePorts, lacks, SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
+import { lacks, SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { childOf } from '../../src/children.js';
 import { deployPath, deployText } from '../../src/deploy-files.js';
+
+const CTL = deployPath('../apps/ctl/bin/understudyctl.js');
 
 const RECEIVER = `
 import socket, sys
@@ -45,19 +49,21 @@ describe.skipIf(lacks('python3', 'systemd-notify'))('with a notify socket', () =
     return started;
   }
 
-  /** The environment file as machine `n` has it, with one of `ports` on loopback for each address and port. */
-  function environmentOf(n: number, ports: readonly number[]): Record<string, string> {
-    const text = deployText('systemd/understudy.env')
-      .replace(/^UNDERSTUDY_(NAME|LISTEN).*/gm, (line) => line.replace(/(=n|\.0\.0\.)1\b/g, `$1${n}`))
-      .replace(/(10|127)\.0\.0\.(\d):(\d+)/g, (_, net, host, port) => {
-        const offset = net === '127' ? 3 : Number(port) - 2379;
-        return `127.0.0.1:${ports[4 * (Number(host) - 1) + offset]}`;
-      });
-    return { ...parseEnv(text), UNDERSTUDY_DATA_DIR: join(directory, `n${n}`) };
+  /** The folder's ports are fixed, so the machines get loopback addresses of their own. */
+  const network = `127.${randomInt(1, 255)}.${randomInt(255)}`;
+
+  function environmentOf(n: number): Record<string, string> {
+    return {
+      ...parseEnv(deployText('systemd/understudy.env').replace('=/etc/understudy', `=${directory}`)),
+      UNDERSTUDY_NAME: `n${n}`,
+      UNDERSTUDY_INITIAL_ADVERTISE_PEER_URLS: `https://${network}.${n}:2380`,
+      UNDERSTUDY_DATA_DIR: join(directory, `n${n}`),
+    };
   }
 
   it('a server reports its start, and feeds the watchdog while its event loop turns, also without a quorum', async () => {
-    const ports = await freePorts(12);
+    const machines = [1, 2, 3].map((n) => `${network}.${n}`).join();
+    await start(process.execPath, [CTL, 'init', join(directory, 'cluster'), '--machines', machines]).exited();
     const socket = join(directory, 'notify');
     const receiver = start('python3', ['-c', RECEIVER, socket]);
     await waitUntil('the socket', () => receiver.output === 'listening');
@@ -67,16 +73,16 @@ describe.skipIf(lacks('python3', 'systemd-notify'))('with a notify socket', () =
       return waitUntil('two more messages', () => count('WATCHDOG=1') >= before + 2);
     };
 
-    const watched = { ...environmentOf(1, ports), NOTIFY_SOCKET: socket, WATCHDOG_USEC: '1000000' };
+    const watched = { ...environmentOf(1), NOTIFY_SOCKET: socket, WATCHDOG_USEC: '1000000' };
     const server = start('sh', ['-c', 'WATCHDOG_PID=$$ exec "$0" "$1"', process.execPath, SERVER_BIN], watched);
-    const others = [2, 3].map((n) => start(process.execPath, [SERVER_BIN], environmentOf(n, ports)));
+    const others = [2, 3].map((n) => start(process.execPath, [SERVER_BIN], environmentOf(n)));
     await waitUntil('the start is reported', () => count('READY=1') === 1);
     await fed();
     // The log names a variable that belongs to no flag.
     expect(Object.keys(watched).filter((name) => server.output.includes(`"${name}"`))).toEqual([]);
 
     await Promise.all(others.map((other) => other.end('SIGKILL')));
-    const readiness = async (): Promise<string> => (await fetch(`http://127.0.0.1:${ports[2]}/readyz`)).text();
+    const readiness = async (): Promise<string> => (await fetch(`http://${network}.1:2381/readyz`)).text();
     await waitUntil('the leader is lost', async () => (await readiness()).includes('NO LEADER'));
     await fed();
 
