@@ -38,6 +38,13 @@ it('a JWT key in PEM is decoded, and an HMAC secret is not', () => {
 it.each(['', '\ufeff\r\n', '# name: n1\n', '---\n', '{}'])(
   'a config file without settings gets a warning: %j',
   (text) => {
-    expect(addFromFile(fileOf(text), new Map())).toEqual([expect.stringContaining('is empty')]);
+    expect(addFromFile(fileOf(text), new Map([['join', 'http://n1:2380']]))).toEqual([
+      expect.stringContaining('is empty'),
+    ]);
   },
 );
+
+it('a blank config file is refused if nothing else gives a URL, but one with only comments is not', () => {
+  expect(() => addFromFile(fileOf('\ufeff\r\n'), new Map([['name', 'n1']]))).toThrow('is empty');
+  expect(addFromFile(fileOf('# name: n1\n'), new Map())).toHaveLength(1);
+});

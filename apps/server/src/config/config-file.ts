@@ -3,7 +3,7 @@ import { ConfigError } from '@understudy/data-dir';
 import { type Flag, type FlagValue, parseInteger, parseValue } from './flags/flag.js';
 import { flagOf, otherEtcdFlagOf, ownNameOf } from './flags/flag-names.js';
 import { type OtherEtcdFlag, refusalOf } from './flags/other-etcd-flags.js';
-import { readYaml } from './yaml-file.js';
+import { readYaml, type YamlFile } from './yaml-file.js';
 
 /** The sections, by their path, each with the flags of its keys. */
 const SECTIONS: Readonly<Record<string, (key: string) => string>> = {
@@ -31,10 +31,11 @@ const MIN_NANOSECONDS = 1_000_000;
 
 /** Adds the values of flags that have none yet. Returns what was ignored, and why. Throws ConfigError. */
 export function addFromFile(file: string, given: Map<string, FlagValue>): readonly string[] {
-  const values = readConfigFile(file);
+  const yaml = readYaml(file);
+  const values = valuesIn(file, yaml);
   if (values.size === 0) {
     // A file that a failed copy has emptied must not start a lone server without any protection.
-    if (![...given.keys()].some((name) => flagOf(name)?.kind === 'urls')) {
+    if (yaml.isBlank && ![...given.keys()].some((name) => flagOf(name)?.kind === 'urls')) {
       throw ConfigError.forFlag(
         'config-file',
         `${file} is empty, and no flag gives a URL; fill it in, or omit the flag for a default server`,
@@ -88,9 +89,8 @@ function isDuration({ accepted }: OtherEtcdFlag): boolean {
  * Values by flag name, as on a command line: text stays as it was typed, even if YAML would parse it as a number, a
  * date or a boolean. Throws ConfigError if the file cannot be used.
  */
-function readConfigFile(file: string): ReadonlyMap<string, string> {
+function valuesIn(file: string, { content, anchored }: YamlFile): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
-  const { content, anchored } = readYaml(file);
   if (content === null || content === undefined) return values;
   if (typeof content !== 'object' || Array.isArray(content)) {
     throw ConfigError.forFlag('config-file', `${file} must have flag names as keys`);

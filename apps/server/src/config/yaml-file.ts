@@ -15,6 +15,8 @@ export interface YamlFile {
   readonly content: unknown;
   /** The keys of the outermost map whose values have an anchor. */
   readonly anchored: ReadonlySet<string>;
+  /** The file has not even a comment. */
+  readonly isBlank?: boolean;
 }
 
 /** Throws ConfigError. */
@@ -46,7 +48,7 @@ function parse(text: string): YamlFile {
   if (error !== undefined) throw errorAt(error.pos[0], error.message);
   const [document, second] = all.filter(({ contents }) => !(isScalar(contents) && contents.value === null));
   if (second !== undefined) throw errorAt(second.range[0], 'a second document begins; the file must have one');
-  if (document === undefined) return { content: null, anchored: new Set() };
+  if (document === undefined) return { content: null, anchored: new Set(), isBlank: text.trim() === '' };
   refuseDuplicateKeys(document, errorAt);
   const pairs = isMap(document.contents) ? document.contents.items : [];
   return {
