@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { ServerProcess } from '@understudy/testbed';
 import { expect, it } from 'vitest';
-import { describeManual, type Operator, read, START_VOTERS, threeVoters } from './manual.js';
+import { describeManual, type Operator, read, START_PLAIN, START_VOTERS, threeVoters } from './manual.js';
 
 const KEYS = 100_000;
 
@@ -75,7 +75,9 @@ describeManual('operation', () => {
     const operator = await threeVotersAndStandby(6);
     const next = read('members.md');
     await operator.follow(next());
-    expect(await operator.follow(next())).toMatch(/^Outcome: n1, n2 and n3 vote.*\n$/);
+    expect(await operator.follow(next())).toMatch(
+      /^understudy --cluster-dir cluster --name n5\nOutcome: n1, n2 and n3 vote.*\n$/m,
+    );
     await operator.follow(next());
     await operator.follow(next());
     await operator.follow(next());
@@ -99,11 +101,11 @@ describeManual('operation', () => {
   });
 
   it('promotes a learner that has copied 100,000 keys', async () => {
-    const operator = await threeVoters(5);
+    const operator = await threeVoters(5, START_PLAIN);
     await fill(operator);
-    const next = read('members.md', 'Add a learner');
-    await operator.follow(next());
-    await operator.follow(next());
+    await operator.run(1, 'ctl member add n5 --learner --peer-urls http://10.0.0.5:2380 | grep ^UNDERSTUDY_ > n5.env');
+    await operator.run(1, 'scp n5.env 10.0.0.5:');
+    await operator.follow('set -a; . ./n5.env\nunderstudy --zone b', { on: [5] });
     await operator.sees(5, /n5 +learner +in sync +0 +b +10\.0\.0\.5:2379/);
     expect(operator.server(5).output).toMatch(/snapshot/);
     const count = 'ctl --endpoints 10.0.0.5:2379 get key/ --prefix --consistency=s --count-only -w json';
@@ -123,11 +125,11 @@ describeManual('operation', () => {
     await operator.follow(START_VOTERS, { on: [3] });
     await operator.sees(1, /activate standby n3/, 'ctl events');
     await operator.sees(1, /3 of 3 voters answer/);
-    await operator.sees(3, /^hello\nworld\n/, 'ctl get hello --consistency=s');
+    await operator.sees(3, /^hello\nworld\n/, 'ctl --endpoints 127.0.0.1:2379 get hello --consistency=s');
   });
 
   it('adds, replaces and drains a voter, and lets one leave, as the reference says', async () => {
-    const operator = await threeVoters(5);
+    const operator = await threeVoters(5, START_PLAIN);
     const next = read('reference/ladder.md');
     const start = (n: number) => operator.follow(`set -a; . ./n${n}.env\nunderstudy`, { on: [n] });
     await operator.run(1, 'ctl member add n4 --peer-urls http://10.0.0.4:2380 | grep ^UNDERSTUDY_ > n4.env');
