@@ -33,6 +33,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--interactive',
   '--keys',
   '--keys-only',
+  '--kubernetes',
   '--learner',
   '--listen',
   '--mark-compacted',

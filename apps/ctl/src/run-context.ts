@@ -77,7 +77,7 @@ function neverConnected(error: unknown): boolean {
 function namingEndpoints(error: unknown, { endpoints, hasEndpoints, clusterDir }: GlobalFlags): CtlError {
   const advice =
     clusterDir !== undefined && !hasEndpoints
-      ? `check that the servers are running, that ${clusterDir} is a current copy of their folder and not that of another cluster, and that its list "machines" names one of them (now ${endpoints.join()})`
+      ? `check that all voters are running, that the folder "${clusterDir}" is a current copy of theirs and not that of another cluster, and that its list "machines" names one of them (now ${endpoints.join()})`
       : `check that the servers are running, and check --endpoints (now ${endpoints.join()})`;
   return new CtlError(exitCodeOf(error), `${describeError(error)}; ${advice}`, { cause: error });
 }

@@ -56,6 +56,7 @@ beforeEach(async () => {
     readBarrier,
     replay,
     config: { electionTimeoutMs: 1000 },
+    logger: { warn: () => undefined },
     isLearner: false,
     findings: { isWithheld: () => false, identity: { secondLeader: null } },
   } as unknown as Member;

@@ -18,12 +18,15 @@ function printed(parse: typeof parseCommandLine, line: string, isTerminal = true
 
 const flagsIn = (help: string) => help.match(/(?<=^ {2}--)\S+/gm);
 
-it.each(['--help', '-h', 'start --name=a --help'])('%s shows examples, twenty flags, and how to see all', (line) => {
-  const help = printed(parseOwnCommandLine, line);
-  expect(help).toMatch(/^Usage: .*\n\nExamples:/);
-  expect(flagsIn(help)).toHaveLength(20);
-  expect(help).toContain('run "understudy help"');
-});
+it.each(['--help', '-h', 'start --name=a --help'])(
+  '%s shows examples, the common flags, and how to see all',
+  (line) => {
+    const help = printed(parseOwnCommandLine, line);
+    expect(help).toMatch(/^Usage: .*\n\nExamples:/);
+    expect(flagsIn(help)).toHaveLength(21);
+    expect(help).toContain('run "understudy help"');
+  },
+);
 
 it.each([
   ['understudy help', parseOwnCommandLine, 'help'],

@@ -4,8 +4,6 @@ import { CLUSTER_FILES, parseHost } from '@understudy/data-dir/internal/cluster-
 import { type KeyPair, readKeyPair, readTextFile } from '@understudy/text-files';
 import { badArgs } from '../exit-code.js';
 
-export type ClusterDir = Awaited<ReturnType<typeof readClusterDir>>;
-
 const MAX_BYTES = 256 * 1024;
 
 /** Secrets are read only when they are used. @throws CtlError, as do the methods of the result */

@@ -64,6 +64,8 @@ const MEANINGS: Record<Code, string> = {
   'certificate-expiring': 'A certificate or its CA is [close to its expiry](security.md#expiry).',
   'certificate-expired':
     'A certificate or its CA [has expired](security.md#expiry). Open connections last until they break.',
+  'tls-files-unusable':
+    'A certificate, key, CA or CRL file has changed and cannot be loaded. The former content is still in use.',
   'lacks-backup-flags': 'A standby lacks the backup URL or the backup key that the voters have.',
   unfit: 'A machine fails an [eligibility check](ladder.md#eligibility-checks), so it cannot become a voter.',
   'limits-cluster':

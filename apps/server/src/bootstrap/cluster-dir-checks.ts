@@ -94,7 +94,7 @@ function whyWaiting({ clusterDir, initialCluster, advertisePeerUrls }: Config, a
 }
 
 function describeOtherCa(answers: readonly Answer[]): string {
-  return `this folder's CA has not signed the certificate of ${hostsOf(answers)}, so the folders are of different clusters, or the CA has been replaced; run "ctl init" only once, and give every machine a copy of the current folder`;
+  return `this folder's CA has not signed the certificate of ${hostsOf(answers)}, so the folders are of different clusters, or the CA has been replaced; run "ctl init" only once, and restart the machines with a copy of the current folder`;
 }
 
 function hostsOf(answers: readonly Answer[]): string {

@@ -3,7 +3,7 @@
  * is open, so small files of the data directory say what those are.
  */
 import { join } from 'node:path';
-import { dataDirectoryOf, readKnownMembers } from '@understudy/cluster/internal/directory';
+import { dataDirectoryOf, readKnownMembers, readStandbyInfo } from '@understudy/cluster/internal/directory';
 import type { Disk } from '@understudy/store';
 import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';
@@ -12,15 +12,16 @@ import { usesTls } from '../net/address-kinds.js';
 /** This empty file exists once the machine has published only client URLs with TLS. Earlier releases ignore it. */
 const CLIENT_TLS_FILE = 'client-tls';
 
-/** Returns `config` itself, unless a member has registered plain URLs where the defaults now have TLS. */
+/** Returns `config` itself, unless the machine must keep plain URLs where the defaults now have TLS. */
 export async function withRegisteredSchemes(config: Config, disk: Disk): Promise<Config> {
   const defaults = config.defaultUrls?.filter(usesTls) ?? [];
-  const registered = defaults.length === 0 ? [] : await registeredPeerUrls(config, disk);
-  if (registered.length === 0) return config;
-  const hadClientTls = await hasClientTlsFile(config, disk);
-  const kept = defaults.filter((url) =>
-    config.listenPeerUrls.includes(url) ? !registered.some(usesTls) : !hadClientTls,
-  );
+  if (defaults.length === 0) return config;
+  const registered = await registeredPeerUrls(config, disk);
+  const isMember = registered.length > 0;
+  const peerUrls = isMember ? registered : await followedPeerUrls(config, disk);
+  const keepsPeer = peerUrls.length > 0 && !peerUrls.some(usesTls);
+  const keepsClient = isMember && !(await hasClientTlsFile(config, disk));
+  const kept = defaults.filter((url) => (config.listenPeerUrls.includes(url) ? keepsPeer : keepsClient));
   if (kept.length === 0) return config;
   const plain = (urls: readonly string[] = []) =>
     urls.map((url) => (kept.includes(url) ? url.replace('https', 'http') : url));
@@ -61,6 +62,12 @@ async function registeredPeerUrls({ dataDir }: Config, disk: Disk): Promise<read
   // The start explains a directory that cannot be read, when it opens the log.
   const known = await readKnownMembers(dataDirectoryOf(dataDir).member, disk).catch(() => null);
   return known?.members.find(({ id }) => id === known.self)?.peerUrls ?? [];
+}
+
+/** Those of a standby's cluster. Until a member has TLS, none could verify the standby at a new URL. */
+async function followedPeerUrls({ dataDir }: Config, disk: Disk): Promise<readonly string[]> {
+  const info = await readStandbyInfo(dataDir, disk).catch(() => null);
+  return info?.cluster?.members.flatMap(({ peerUrls }) => peerUrls) ?? [];
 }
 
 async function hasClientTlsFile({ dataDir }: Config, disk: Disk): Promise<boolean> {

@@ -22,6 +22,9 @@ export function ownSecurity(config: Config, ports: CertifiedPorts): () => Machin
     peers: describePort(config.listenPeerUrls, ports.peerPort.certificates),
     certificates: ownCertificates(config, ports),
     certificateLogin: config.clientTls?.clientCertAuth === true,
+    unusableFlags: [ports.clientPort, ports.peerPort]
+      .flatMap(({ certificates }) => certificates?.unusableFlags ?? [])
+      .map((flag) => (config.clusterDir ? 'cluster-dir' : flag)),
     tokenKey,
     hasSecret: config.clusterSecret !== null,
     encryptsBackups: config.backup === null ? undefined : config.backup.keys.length > 0,

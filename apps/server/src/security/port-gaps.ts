@@ -27,7 +27,7 @@ export function* anonymousGaps(side: Side, own: PortSecurity, voter: PortSecurit
     const urlFlags = side === 'client' ? '--listen-client-urls and --listen-client-http-urls' : '--listen-peer-urls';
     yield {
       text: `it accepts ${side}s without TLS at ${own.plainUrls.join()}`,
-      closedBy: `--${TLS_FLAGS[side].cert} and only https URLs in ${urlFlags}`,
+      closedBy: `only https URLs in ${urlFlags}`,
     };
   }
   if (own.hasTls && own.caKeys.length === 0 && voter.caKeys.length > 0) {

@@ -63,9 +63,16 @@ function* problemsOf(machine: ReviewedMachine, baseline: Baseline): Generator<Pr
   if (gaps.length > 0) yield withGaps('admits-more', machine, gaps);
   if (anonymous.length > 0 && isShielded(machine, baseline)) yield withGaps('refuses-clients', machine, anonymous);
   // If all voters have such a port, a member's is nothing to point out.
-  const isUnusual = voters.some((voter) => voter.client.hasTls && !(isMember(machine) && voter.localUrls.length > 0));
+  const isUnusual = voters.some(
+    (voter) =>
+      protectionOf(voter.client) !== 'plain' &&
+      voter.client.hasTls &&
+      !(isMember(machine) && voter.localUrls.length > 0),
+  );
   if (localUrls.length > 0 && isUnusual) yield problemOf('local-port', subject, localUrls.join());
   if (lacksBackupFlags(machine, voters)) yield problemOf('lacks-backup-flags', subject);
+  const unusable = new Set(report?.unusableFlags.map((flag) => `--${flag}`));
+  if (unusable.size > 0) yield problemOf('tls-files-unusable', subject, [...unusable].join(' and '));
   yield* certificateProblems(subject, report?.certificates ?? []);
 }
 

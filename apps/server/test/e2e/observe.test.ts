@@ -183,7 +183,15 @@ describe('with users', () => {
     const { events } = await client.ladder.picture();
     expect(events.filter(({ kind }) => kind === 'command').map(({ text, user }) => `${user}: ${text}`)).toEqual([
       expect.stringMatching(/^: member add --peer-urls=[^@\s]+ --learner$/),
+      ': user add root',
+      ': user add ada',
+      ': user grant-role root root',
+      ': role add apps',
+      ': role grant-permission apps read app/ app0',
+      ': user grant-role ada apps',
       ': auth enable',
+      'root: user add bob',
+      'root: user passwd bob',
       'root: policy set maxReaders=7',
     ]);
     expect(events.at(-1)?.member).toBe(via.name);

@@ -6,10 +6,11 @@ import { securityLine } from '@understudy/protocol/internal';
 import { certificateMaker } from '@understudy/rpc-server/internal';
 import { lacks } from '@understudy/testbed';
 import { readKeyPair } from '@understudy/text-files';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ListeningServer } from '../../src/running-server.js';
+import { Machines } from '../machines.js';
 import { ALL_PROTOCOLS, post, readsOver, SECRET } from './callers.js';
-import { HAS_OWN_HOST, httpsUrlOf, SecuredCluster } from './secured-cluster.js';
+import { HAS_OWN_HOST, httpsUrlOf, newOwnHost, SecuredCluster } from './secured-cluster.js';
 import { SETUPS, type Settings } from './setups.js';
 
 const NO_CLIENT_CA = { 'trusted-ca-file': undefined, 'client-cert-auth': undefined };
@@ -154,6 +155,8 @@ describe.skipIf(lacks('openssl'))('a secured voter', { tags: ['slow'] }, () => {
     await cluster.third.logs(/--peer-cert-file: the certificate expired at/);
     writeFileSync(file('own.pem'), valid);
     await expect.poll(tolerance).toBe(1);
+    copyFileSync(file('machine.crt'), file('own.pem'));
+    await expect.poll(cluster.problems).toContain('n3 warning tls-files-unusable');
   });
 
   it('is named with another one that has the same mistake', async () => {
@@ -186,3 +189,19 @@ describe.skipIf(lacks('openssl'))('a secured voter', { tags: ['slow'] }, () => {
     await expect.poll(cluster.problems).toContain('n3 critical admits-more');
   });
 });
+
+it.runIf(HAS_OWN_HOST)(
+  'a standby that gets certificates keeps its plain peer URL while all members have one',
+  async () => {
+    const machines = await Machines.open();
+    onTestFinished(() => machines.end());
+    const voter = await machines.start('n1');
+    const standby = await machines.add('n2');
+    standby.ownHost = newOwnHost();
+    const flags = [`--join=${voter.peerUrl}`, '--listen-client-urls=', '--listen-peer-urls='];
+    await (await standby.start(...flags)).server.joined;
+    await standby.stop();
+    await standby.start(...flags, '--auto-tls', '--peer-auto-tls');
+    expect(schemes(standby.server as ListeningServer)).toEqual(['https', 'http']);
+  },
+);

@@ -11,6 +11,7 @@ export type Role = 'standby' | 'standby-only' | 'learner' | 'reader' | 'voter';
 
 /** The default ports are fixed, so each cluster gets an address of its own for them. Only Linux has it on loopback. */
 export const HAS_OWN_HOST = process.platform === 'linux';
+export const newOwnHost = (): string => `127.${randomInt(1, 255)}.${randomInt(255)}.${randomInt(1, 255)}`;
 
 export class SecuredCluster {
   readonly admin: Client;
@@ -29,7 +30,7 @@ export class SecuredCluster {
   /** The third machine is not started. */
   static async start(settings: Settings): Promise<SecuredCluster> {
     const machines = await Machines.open();
-    const ownHost = `127.${randomInt(1, 255)}.${randomInt(255)}.${randomInt(1, 255)}`;
+    const ownHost = newOwnHost();
     await writeCredentials(machines.directory, ownHost);
     const add = (name: string): Promise<Machine> => machines.add(name, 'https');
     const voters = [await add('n1'), await add('n2')] as const;

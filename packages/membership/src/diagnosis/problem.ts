@@ -197,6 +197,11 @@ const KINDS = {
   'local-port': ['info', 'serves local apps without TLS', ''],
   'certificate-expiring': ['warning', 'has a certificate that expires soon', REPLACE_CERTIFICATE],
   'certificate-expired': ['critical', 'has an expired certificate, so new connections fail', REPLACE_CERTIFICATE],
+  'tls-files-unusable': [
+    'warning',
+    'cannot use its changed TLS files, and would not restart',
+    'Read its log, and correct the files.',
+  ],
   'lacks-backup-flags': [
     'info',
     'could not write the backups as a member',

@@ -12319,6 +12319,8 @@ export interface MachineSecurity {
   hasSecret: boolean;
   /** absent if it has no backup URL */
   encryptsBackups?: boolean | undefined;
+  /** their files have changed, and cannot be loaded */
+  unusableFlags: string[];
 }
 
 export function sizeMachineSecurity(m: MachineSecurity): number {
@@ -12330,6 +12332,7 @@ export function sizeMachineSecurity(m: MachineSecurity): number {
   if (m.tokenKey !== '') n += 1 + sizeOfString(m.tokenKey);
   if (m.hasSecret) n += 2;
   if (m.encryptsBackups !== undefined) n += 2;
+  for (const item of m.unusableFlags) n += 1 + sizeOfString(item);
   return n;
 }
 
@@ -12365,6 +12368,10 @@ export function writeMachineSecurity(m: MachineSecurity, w: WireWriter): void {
     w.byte(56);
     w.bool(m.encryptsBackups);
   }
+  for (const item of m.unusableFlags) {
+    w.byte(66);
+    w.string(item);
+  }
 }
 
 export function readMachineSecurity(r: WireReader, end: number): MachineSecurity {
@@ -12375,6 +12382,7 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
   let tokenKey: string = '';
   let hasSecret: boolean = false;
   let encryptsBackups: boolean | undefined = undefined;
+  const unusableFlags: string[] = [];
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -12400,12 +12408,15 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
       case 56:
         encryptsBackups = r.bool(end);
         break;
+      case 66:
+        unusableFlags.push(r.string(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MachineSecurity', MachineSecurity.fields);
     }
   }
 
-  return { clients, peers, certificates, certificateLogin, tokenKey, hasSecret, encryptsBackups };
+  return { clients, peers, certificates, certificateLogin, tokenKey, hasSecret, encryptsBackups, unusableFlags };
 }
 
 export const MachineSecurity: MessageType<MachineSecurity> = {
@@ -12423,6 +12434,7 @@ export const MachineSecurity: MessageType<MachineSecurity> = {
     /* @__PURE__ */ describeField(7, 'encrypts_backups', 'encryptsBackups', 'encryptsBackups', 'bool', {
       oneof: '_encrypts_backups',
     }),
+    /* @__PURE__ */ describeField(8, 'unusable_flags', 'unusableFlags', 'unusableFlags', 'string', { repeated: true }),
   ],
   create(init?: Partial<MachineSecurity>): MachineSecurity {
     return {
@@ -12433,6 +12445,7 @@ export const MachineSecurity: MessageType<MachineSecurity> = {
       tokenKey: init?.tokenKey ?? '',
       hasSecret: init?.hasSecret ?? false,
       encryptsBackups: init?.encryptsBackups,
+      unusableFlags: init?.unusableFlags ?? [],
     };
   },
   sizeOf: sizeMachineSecurity,

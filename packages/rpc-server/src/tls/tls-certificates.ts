@@ -22,7 +22,7 @@ import { ChangingFiles } from './changing-files.js';
 import { ExpiryLog, endOf } from './expiry.js';
 import { logFailedHandshakes } from './handshake-log.js';
 import { type LoadedTls, loadTlsFiles, type TlsFiles } from './load-tls-files.js';
-import { flagError } from './port-error.js';
+import { flagError, type PortError } from './port-error.js';
 import { RefusalLog } from './refusal-log.js';
 import { type RevocationList, readRevocationLists } from './revocation-list.js';
 import { ensureSelfSigned, RENEW_BEFORE_MS } from './self-signed.js';
@@ -32,6 +32,8 @@ import { verifyClients } from './verify-clients.js';
 const CHECK_INTERVAL_MS = 2000;
 /** The pause after an attempt to renew a self-signed certificate. */
 const RENEW_RETRY_MS = 60_000;
+/** A certificate and its key are replaced one after the other, so they may differ for this long. */
+const REPLACEMENT_MS = 5000;
 /** The longest time for a handshake. */
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
 
@@ -65,6 +67,8 @@ export class TlsCertificates {
   readonly #revoked: ChangingFiles<readonly RevocationList[]>;
   readonly #dialContexts = new WeakMap<LoadedTls, SecureContext>();
   #nextRenewalAtMs = 0;
+  /** The files whose last change could not be loaded: the flag at fault, and since when. */
+  readonly #unusable = new Map<object, { readonly flag: string; readonly sinceMs: number }>();
 
   /**
    * Also makes the certificate, if this process signs it itself. Throws PortError if the files cannot be used. `prefix`
@@ -160,6 +164,12 @@ export class TlsCertificates {
     return { certificate, trusted, expiries, revoked: this.#revoked.value };
   }
 
+  /** The flags whose files have changed and cannot be used. The former content still serves, but a restart would fail. */
+  get unusableFlags(): string[] {
+    const lasting = [...this.#unusable.values()].filter(({ sinceMs }) => performance.now() - sinceMs > REPLACEMENT_MS);
+    return lasting.map(({ flag }) => flag);
+  }
+
   /** The common name of the client's certificate; undefined without `--client-cert-auth`. */
   commonName(socket: TLSSocket): string | undefined {
     return this.files.clientCertAuth && socket.authorized ? commonNameOf(socket.getPeerCertificate()) : undefined;
@@ -246,9 +256,11 @@ export class TlsCertificates {
   #reload(files: ChangingFiles<unknown>, what: string, file: string | undefined): void {
     try {
       if (!files.refresh()) return;
+      this.#unusable.delete(files);
       this.#updateServers();
       this.#logger.info({ file }, `reloaded ${what}`);
     } catch (error) {
+      this.#unusable.set(files, { flag: (error as PortError).option ?? 'cert-file', sinceMs: performance.now() });
       this.#logger.warn({}, `changed ${what} cannot be used, the old ones stay: ${(error as Error).message}`);
     }
   }

@@ -93,8 +93,14 @@ function summary(status: ClusterStatusResponse): string[] {
       ? ['The links between the voters are unverified.']
       : []),
     ...zoneLines(status),
-    ...(status.security ? [securityLine(status.security)] : []),
+    ...securityLines(status),
   ];
+}
+
+function securityLines({ security, members }: ClusterStatusResponse): string[] {
+  if (security !== undefined) return [securityLine(security)];
+  const hasTls = members.some(({ clientUrls }) => clientUrls.some((url) => url.startsWith('https:')));
+  return hasTls ? ['Security: unknown, since the leader runs an earlier release.'] : [];
 }
 
 function zoneLines({ zones }: ClusterStatusResponse): string[] {
