@@ -219,7 +219,7 @@ describe('with users', () => {
 
   it('the loss of the leader goes as it was foretold, and its observer goes on elsewhere, with all events', async () => {
     await root.ladder.standbyApprove('s1');
-    const before = await root.ladder.picture();
+    const before = await clientOf(voters(), { auth: ADA }).ladder.picture();
     const lost = cluster.member(leaderOf(before) as string);
     const policy = { failoverAfter: '3s' };
     const foretold = await root.ladder.whatIf({ fail: [lost.name], policy });
