@@ -25,12 +25,12 @@ async function fill(operator: Operator): Promise<void> {
   expect(await writer.exited(), writer.output).toEqual({ code: 0, signal: null });
 }
 
-/** The cluster with which machines.md ends. */
+/** The cluster with which machines.md ends, without its backups. */
 async function threeVotersAndStandby(machines: number): Promise<Operator> {
   const operator = await threeVoters(machines);
   const next = read('machines.md', 'Add a standby');
   await operator.follow(next());
-  await operator.follow(next());
+  await operator.sees(1, /n4 +standby +ready/, next().commands);
   return operator;
 }
 
