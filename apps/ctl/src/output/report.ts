@@ -9,7 +9,7 @@ import { visible } from './visible-text.js';
 export interface Report<T extends object = object> {
   readonly type: MessageType<T>;
   readonly answer: T;
-  /** Of a status: the first word of its headline. Its JSON has that, and each optional field under its plain name too. */
+  /** The first word of the status headline. If set, the JSON also has each optional field under its plain name. */
   readonly health?: string;
   /** For people. */
   readonly lines: readonly string[];
