@@ -141,18 +141,17 @@ describe.skipIf(lacks('openssl'))('a secured voter', { tags: ['slow'] }, () => {
     await expect.poll(tolerance).toBe(1);
     const make = await certificateMaker();
     const issuer = readKeyPair(file('ca.crt'), file('ca.key'));
-    for (const [lifetimeMs, problem] of [
-      [600_000, 'warning certificate-expiring'],
-      [1000, 'critical certificate-expired'],
+    for (const [lifetimeMs, problem, logLine] of [
+      [600_000, 'warning certificate-expiring', /--peer-cert-file: the certificate expires at/],
+      [1000, 'critical certificate-expired', /--peer-cert-file: the certificate expired at/],
     ] as const) {
       const { cert, key } = make({ hosts: ['127.0.0.1'], usages: ['server', 'client'], lifetimeMs, issuer });
       writeFileSync(file('own.pem'), cert + key);
       await expect.poll(cluster.problems).toContain(`n3 ${problem}`);
+      await cluster.third.logs(logLine);
     }
     expect(await tolerance()).toBe(0);
     expect(await line()).toContain('A certificate has expired.');
-    await cluster.third.logs(/--peer-cert-file: the certificate expires at/);
-    await cluster.third.logs(/--peer-cert-file: the certificate expired at/);
     writeFileSync(file('own.pem'), valid);
     await expect.poll(tolerance).toBe(1);
     copyFileSync(file('machine.crt'), file('own.pem'));
