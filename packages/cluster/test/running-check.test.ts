@@ -57,6 +57,13 @@ it('a follower with a leader asks nobody', async () => {
   expect(peer.requests).toBe(0);
 });
 
+it('a member that has enabled TLS does not ask its own port without TLS', async () => {
+  const [own, peer] = [await otherMachine(), await otherMachine()];
+  const peerUrls = [own.url.replace('http:', 'https:')];
+  await (await running([voter(1, own.url), voter(2, peer.url)], { leader: 2, peerUrls })).round();
+  expect(own.requests).toBe(0);
+});
+
 it('an only voter keeps its data beside a second leader, and reports it until it is gone', async () => {
   const { other, round, status, standBy, logger } = await image();
   await round();

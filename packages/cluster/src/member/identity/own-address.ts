@@ -49,6 +49,11 @@ export class OwnAddress extends EventEmitter<{ admitted: [] }> {
     return this.#elsewhere([...(hasMoved ? this.#listed : []), ...this.originUrls, ...this.#stored.former]);
   }
 
+  /** The former addresses at which another process may listen. A port that only began to use TLS is not among them. */
+  get vacatedUrls(): string[] {
+    return this.formerUrls.filter((url) => !shareAddress([url], this.#here));
+  }
+
   get move(): { from: readonly string[]; to: readonly string[] } {
     return { from: this.originUrls, to: this.#options.peerUrls };
   }

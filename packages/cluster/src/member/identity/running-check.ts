@@ -81,7 +81,7 @@ export class RunningCheck implements Check {
    * Its former host may boot again, or another machine has announced a fork. An orchestrator's old addresses are gone.
    */
   get #mayHaveFork(): boolean {
-    return !this.#options.hasDynamicAddresses && (this.#deps.address.formerUrls.length > 0 || this.#caller !== null);
+    return !this.#options.hasDynamicAddresses && (this.#deps.address.vacatedUrls.length > 0 || this.#caller !== null);
   }
 
   get #caller(): PeerEndpoint['caller'] {
@@ -170,7 +170,7 @@ export class RunningCheck implements Check {
     const peerUrls = members.flatMap((record) => record.peerUrls);
     // A member that has become a standby of an earlier release points to the cluster only on its client port.
     if (this.#isAlone) return [...peerUrls, ...members.flatMap((one) => (one.id === member.id ? [] : one.clientUrls))];
-    const forkUrls = [...address.formerUrls, ...(await this.#callerUrls())];
+    const forkUrls = [...address.vacatedUrls, ...(await this.#callerUrls())];
     if (!this.#leadsAlone && status.secondLeader === null) return this.#mayHaveFork ? forkUrls : [];
     return [...peerUrls, ...standbyUrls(member.state), ...forkUrls];
   }
