@@ -6,6 +6,7 @@
 
 import { ConfigError } from '@understudy/data-dir';
 import { refuseRunningRestore } from '@understudy/data-dir/internal';
+import { refuseForgottenFolder } from './bootstrap/cluster-dir-checks.js';
 import { type ParsedCommandLine, parseOwnCommandLine } from './config/command-line.js';
 import { resolveFlags } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
@@ -43,6 +44,7 @@ async function run(
 ): Promise<number> {
   const config = resolveFlags(parsed.flags, process.stderr.isTTY === true, await discoverOwnHost(parsed.flags));
   await refuseForgottenData(parsed.etcdVariables, config);
+  await refuseForgottenFolder(config);
   await refuseRunningRestore(config.dataDir);
   const logger = createLogger(config.name, config.logLevel, config.logFormat, config.logOutputs);
   if (parsed.unknownVariables.length > 0) {

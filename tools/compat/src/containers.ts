@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerProcess, waitUntil } from '@understudy/testbed';
 import { childrenOf } from './children.js';
-import { prepareContainer } from './container-command.js';
+import { type Mount, prepareContainer } from './container-command.js';
 import type { Image } from './container-image.js';
 
 export interface ContainerOptions {
@@ -12,6 +12,8 @@ export interface ContainerOptions {
   readonly host: string;
   readonly command: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
+  /** Beside the volume. */
+  readonly mounts?: readonly Mount[];
   /** What the files of its control group say. Nothing enforces it. */
   readonly memoryBytes: number;
 }
@@ -47,7 +49,7 @@ export class Containers {
   }
 
   /** The only child of the returned process is process 1 of the container. */
-  start({ host, command, environment = {}, memoryBytes }: ContainerOptions): ServerProcess {
+  start({ host, command, environment = {}, mounts = [], memoryBytes }: ContainerOptions): ServerProcess {
     const { root, config } = this.#image;
     const [user = 0, group = 0] = config.User.split(':').map(Number);
     const args = prepareContainer(`/proc/${this.#networks.get(host)}/ns/net`, {
@@ -56,6 +58,7 @@ export class Containers {
       mounts: [
         { source: join(this.#directory, host), target: config.WorkingDir },
         { source: join(this.#directory, 'hosts'), target: '/etc/hosts' },
+        ...mounts,
       ],
     });
     return this.#start('nsenter', args);

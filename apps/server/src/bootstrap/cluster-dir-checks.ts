@@ -1,4 +1,5 @@
 /** Finds the usual mistakes with `--cluster-dir` before a start changes anything, and explains a start that waits. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   dataDirectoryOf,
@@ -9,7 +10,7 @@ import {
 import { fetchAnswer, hostOf, MEMBERS_PATH } from '@understudy/cluster/internal/peers';
 import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import { ConfigError } from '@understudy/data-dir';
-import type { Disk } from '@understudy/store';
+import { type Disk, systemDisk } from '@understudy/store';
 import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';
 import type { PeerPort } from '../peers/peer-port.js';
@@ -39,6 +40,16 @@ export async function refuseOtherData({ dataDir, clusterToken, clusterDir }: Con
   throw ConfigError.forFlag(
     'data-dir',
     `${dataDir} belongs to a cluster ${cause}. Otherwise move the data directory away`,
+  );
+}
+
+/** Throws ConfigError if data that belongs to a folder's cluster would be served without any TLS. */
+export async function refuseForgottenFolder({ dataDir, clusterDir, peerTls }: Config): Promise<void> {
+  if (clusterDir || peerTls || !existsSync(join(dataDir, TOKEN_FILE))) return;
+  if (!(await hasJoined(dataDir, systemDisk))) return;
+  throw ConfigError.forFlag(
+    'cluster-dir',
+    `the flag is missing, but ${dataDir} belongs to a cluster that runs from a folder; give that folder, or your own certificates`,
   );
 }
 

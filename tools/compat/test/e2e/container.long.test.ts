@@ -127,4 +127,26 @@ describe.skipIf(lacks('buildah', 'unshare', 'ip') || lacksRoot('the image'))('th
     await logged('n4', 'ready to serve client requests');
     await expect.poll(() => read('n4'), PATIENCE).toBe('hello');
   });
+
+  it('runs from a read-only cluster folder, and refuses its data without the folder', async () => {
+    await Promise.all(['n2', 'n3', 'n4'].map((host) => signal(host, 'SIGTERM')));
+    await exec('n1', ['ctl', 'init', 'cluster', '--machines=n1']);
+    const withFolder = (host: string, command: readonly string[]) =>
+      containers.start({
+        ...{ host, command, memoryBytes: 512 * MIB },
+        environment: { UNDERSTUDY_CLUSTER_DIR: '/cluster' },
+        mounts: [{ source: join(directory, 'n1/cluster'), target: '/cluster', readOnly: true }],
+      });
+    const serve = [...image.config.Entrypoint, '--data-dir=secured'];
+    for (const host of ['n1', 'n2']) servers.set(host, withFolder(host, serve));
+    await logged('n2', 'registered as a standby');
+    const status = async (): Promise<string> => {
+      const ctl = withFolder('n2', ['ctl', 'status']);
+      await ctl.exited();
+      return ctl.output;
+    };
+    await expect.poll(status, PATIENCE).toContain('Security: closed');
+    await signal('n1', 'SIGTERM');
+    await expect(exec('n1', serve)).rejects.toThrow('--cluster-dir: the flag is missing');
+  });
 });
