@@ -61,7 +61,7 @@ groups:
           description: One more failure would stop a cluster that is meant to have several voters.
           action: >-
             Restart no voter now. "ctl cluster status" says why nothing has taken the place of the missing one.
-            Bring it back, or start another machine with --join.
+            Bring it back, or start another machine with --cluster-dir or --join.
 
       - alert: UnderstudyMachineDown
         expr: up{job=~"understudy.*"} == 0
@@ -117,7 +117,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no standby left that can take the place of a voter."
           description: No standby is ready, although one was within the last day.
-          action: Repair the machine that was replaced, or start another one with --join.
+          action: Repair the machine that was replaced, or start another one with --cluster-dir or --join.
 
       - alert: UnderstudyCutoverInterrupted
         expr: max by (job) (understudy_problems{job=~"understudy.*", code="cutover-interrupted"}) > 0

@@ -53,14 +53,15 @@ function AddMember({ onClose }: { readonly onClose: () => void }) {
   const member = { peerUrls: urlsIn(urls), role, zone: zone.trim() };
   const command: Command = {
     action: `Add a ${role === 'join' ? 'future voter' : role}`,
-    done: 'The member is added. Start its machine with that peer URL and --join.',
+    done: 'The member is added. Start its machine with that peer URL, and with --cluster-dir or --join.',
     preview: member.peerUrls.length === 0 ? undefined : { command: { type: 'add', ...member } },
     run: (options) => client().ladder.add(member, options),
   };
   return (
     <CommandDialog command={command} onClose={onClose}>
       <p class="muted">
-        A spare machine needs no command: start it with <code>--join</code>, and it stands by.
+        A spare machine needs no command: start it with <code>--cluster-dir</code> or <code>--join</code>, and it stands
+        by.
       </p>
       <Field label="Peer URL" hint="The address at which the other members will reach it.">
         <input

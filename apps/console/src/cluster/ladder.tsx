@@ -12,7 +12,12 @@ const RUNGS: readonly (readonly [rung: Rung, title: string, duty: string, empty:
   ['leader', 'Leader', 'orders writes', 'No leader'],
   ['voter', 'Voters', 'confirm writes', 'No other voter'],
   ['learner', 'Learners', 'keep a copy', 'No learner'],
-  ['standby', 'Standbys', 'wait as spares', 'No standby is available. A machine started with --join becomes one.'],
+  [
+    'standby',
+    'Standbys',
+    'wait as spares',
+    'No standby is available. A machine started with --cluster-dir or --join becomes one.',
+  ],
 ];
 
 /** With more zones there is one column, and each machine names its zone. */

@@ -86,7 +86,7 @@ const KINDS = {
   'no-replacement': [
     'warning',
     'is down, and no machine can take its place',
-    'Start it again, or start a standby: a new machine with --join.',
+    'Start it again, or start a standby: a new machine with --cluster-dir or --join.',
   ],
   stalled: ['warning', 'makes no progress', CHECK_MEMBER],
   'awaiting-start': ['info', 'was added, and has not started yet', ''],
@@ -137,7 +137,7 @@ const KINDS = {
   'under-size': [
     'warning',
     'There are fewer voters than activeSize',
-    'Start another machine with --join, or lower activeSize.',
+    'Start another machine with --cluster-dir or --join, or lower activeSize.',
   ],
   'over-size': ['info', 'There are more voters than activeSize', ''],
   'even-voters': ['info', 'The number of voters is even', ''],

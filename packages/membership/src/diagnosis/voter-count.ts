@@ -41,7 +41,7 @@ function withWayToSize(problem: Problem, view: ClusterView, policy: Policy, miss
   if (learners.filter(({ promotion }) => promotion === 'auto' || promotion === 'join').length >= missing)
     return { ...problem, remedy: 'Enough learners are running; the status shows what their promotion waits for.' };
   if (hasSpares) return { ...problem, remedy: 'Enough spares are running; the status shows what they wait for.' };
-  const start = `Start ${missing === 1 ? 'another machine' : `${missing} more machines`} with --join`;
+  const start = `Start ${missing === 1 ? 'another machine' : `${missing} more machines`} with --cluster-dir or --join`;
   const size = oddSize(view, policy);
   if (size !== undefined) return withCommand(problem, setSize(size), (command) => `${start}, or run ${command}.`);
   const ready = learners.find(({ id, draining }) => !draining && checkPromote(view, id, policy).ok);

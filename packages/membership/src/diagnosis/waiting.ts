@@ -14,7 +14,7 @@ import { commandLine, setSize, withCommand } from './remedy.js';
 export function unstartedProblem(view: ClusterView, policy: Policy, member: MemberView, cause: string): Problem {
   const word = memberArgument(member, view.members);
   const command = member.replaces === 0 ? 'member add' : 'member replace';
-  const start = `Start it with the environment that "${command}" printed, or with --join.`;
+  const start = `Start it with the environment that "${command}" printed, or with --cluster-dir or --join.`;
   const isOverdue = member.track.lookedAtMs - member.addedAtMs >= policy.learnerStallMs;
   if (isOverdue || view.alarms.some(({ alarm, memberId }) => alarm === 'never-started' && memberId === member.id)) {
     return withCommand(
