@@ -101,6 +101,13 @@ describe('the quota', () => {
     expect((await client.ladder.status()).problems?.items[0]?.remedy).toMatch(remedy);
   });
 
+  it('has an alarm that advises no compaction which would be refused', async () => {
+    await begin('--quota-backend-bytes=40000');
+    await client.compact((await client.put('key', 'x'.repeat(36_000))).header.revision);
+    await expect(client.put('key', 'x'.repeat(40_000))).rejects.toThrow('space exceeded');
+    expect((await client.ladder.status()).problems?.items[0]?.remedy).toMatch(/^No history.*--quota-backend-bytes/);
+  });
+
   it('raises an alarm that refuses writes which need space and allows those that release some, until it is disarmed', async () => {
     await begin('--quota-backend-bytes=40000');
     const lease = await jsonCall(lone.clientUrl, '/v3/lease/grant', { TTL: '600' });

@@ -13,6 +13,10 @@ import { DETECTORS } from './detectors.js';
 
 /** The share of the quota or of the memory at which their alerts fire too. */
 const NEARLY_FULL = 0.8;
+const WITHOUT_HISTORY = {
+  quota: 'No history is left to discard. Delete keys and compact, or raise --quota-backend-bytes on all members.',
+  memory: 'No history is left to discard. Delete keys and compact, revoke leases, or give the voters more memory.',
+};
 
 /** The conditions that are problems of the same name, without details. */
 const OWN_CONDITIONS = ['disk-stalled', 'disk-failed', 'disk-full', 'withheld'] as const;
@@ -62,8 +66,15 @@ export function storeAlarms(state: ReplicatedState, shortage: string | null = nu
     .map(({ type, memberId }) =>
       type === AlarmType.corrupt
         ? problemOf('CORRUPT', namedMember(state, memberId))
-        : withRevision(problemOf('NOSPACE', namedMember(state, memberId), shortage ?? ''), state),
+        : noSpaceProblem(state, memberId, shortage),
     );
+}
+
+function noSpaceProblem(state: ReplicatedState, memberId: number, shortage: string | null): Problem {
+  const problem = problemOf('NOSPACE', namedMember(state, memberId), shortage ?? '');
+  if (state.mvcc.compactedRevision < state.mvcc.revision) return withRevision(problem, state);
+  const remedy = WITHOUT_HISTORY[shortage === null ? 'quota' : 'memory'];
+  return { ...problem, remedy: `${remedy} Then run "ctl defrag --cluster" and "ctl alarm disarm".` };
 }
 
 /** The warning that precedes NOSPACE, for the limit that comes first. */
@@ -82,8 +93,7 @@ export function spaceProblems(member: Member): Problem[] {
   const { revision, compactedRevision } = state.mvcc;
   if (compactedRevision < revision)
     return [{ ...withRevision(problem, state), command: { args: ['compact', String(revision)] } }];
-  const raise = quota >= memory ? 'raise --quota-backend-bytes on all members' : 'give the voters more memory';
-  return [{ ...problem, remedy: `No history is left to discard. Delete keys and compact, or ${raise}.` }];
+  return [{ ...problem, remedy: WITHOUT_HISTORY[quota >= memory ? 'quota' : 'memory'] }];
 }
 
 /** Makes the remedy's command ready to paste. */
