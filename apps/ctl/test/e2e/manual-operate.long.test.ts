@@ -42,6 +42,8 @@ describeManual('operation', () => {
     await operator.follow(monitoring(), { repeat: true });
 
     const status = read('status.md');
+    // The page shows the loss of a follower.
+    await operator.sees(1, /n1 leads cluster/, 'ctl move-leader n1 || true; ctl status');
     await operator.server(3).end('SIGKILL');
     await operator.sees(1, /raise alarm no-replacement/, 'ctl events');
     await operator.follow(status());
