@@ -25,6 +25,9 @@ export async function successorNamed(client: Client, word: string): Promise<Stan
   if (standby === undefined) {
     const { members } = await client.cluster.memberList();
     if (members.some(({ name, isLearner }) => isLearner && name === word)) return undefined;
+    const known = (await client.ladder.status()).members.find(({ name }) => name === word);
+    if (known !== undefined)
+      throw badArgs(`${quoted} is a ${known.role} already; "ctl status" shows what happens next`);
     throw badArgs(`no standby is named ${quoted}; for a new machine, give its --peer-urls`);
   }
   if (named.length > 1) {

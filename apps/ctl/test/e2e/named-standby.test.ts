@@ -24,6 +24,7 @@ it.each([
   ['member promote s1', /is a standby, not a member.*ctl member replace VOTER s1/],
   ['leave s1', /is a standby.*just stop it/],
   ['member replace n1 s9', /no standby is named "s9"/],
+  ['member replace n1 n1', /"n1" is a voter already/],
   ['member replace n1 proxy', /cannot vote.*standby-only/],
 ])('"%s" is refused with the reason', async (words, reason) => {
   expect((await run(words)).stderr).toMatch(reason);
@@ -41,7 +42,22 @@ it('the policy tells a size that the leader recorded', async () => {
 
 it("member add warns of a standby's name at another address", async () => {
   expect((await run('member add s1 --reader --peer-urls=http://127.0.0.1:1')).stderr).toContain('taken by the standby');
+  expect((await run('member remove s1 --dry-run')).code).toBe(0);
   expect((await run('member remove s1')).code).toBe(0);
+});
+
+it('the status corrects a mistyped peer URL of a machine that runs', async () => {
+  const { process } = await cluster.prepareMachine('typo', [`--join=${cluster.member('n1').peerUrl}`]);
+  await run('member add typo --learner --peer-urls=http://127.0.0.1:2');
+  process.start();
+  const status = async () => (await run('status')).stdout;
+  const [, remedy = ''] = await waitUntil('it has a remedy', async () =>
+    /"ctl (member update .*?)"/.exec(await status()),
+  );
+  expect((await run(remedy)).code).toBe(0);
+  await waitUntil('it has the data', async () => /typo +learner +in sync/.test(await status()));
+  await run('member remove typo');
+  await process.stop();
 });
 
 it('member replace takes the named standby, in a preview too', { timeout: 180_000 }, async () => {

@@ -66,6 +66,10 @@ export function overSizeProblems(view: ClusterView, policy: Policy): Problem[] {
     return [
       withCommand(problem, setSize(size), (command) => `Drain a voter, or run ${command} to let the leader choose.`),
     ];
+  if (target === 2) {
+    const reason = 'The leader does not shrink to two voters, which survive no failure';
+    return [withCommand(problem, setSize(size), (command) => `${reason}. Run ${command}.`)];
+  }
   const back = target % 2 === 0 ? '' : ` To return to ${target}, run "${commandLine(setSize(target))}".`;
   return [withCommand(problem, setSize(size), (command) => `To keep them, run ${command}.${back}`)];
 }

@@ -5,6 +5,7 @@ import { triggersOf } from '../planner/promotion.js';
 import { sizeToSurvive, sizeToVote } from '../planner/size-advice.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView } from '../view/cluster-view.js';
+import type { StandbyView } from '../view/standby-view.js';
 import { memberArgument } from './member-argument.js';
 import { type Problem, problemOf } from './problem.js';
 import { zoneProblems } from './redundancy.js';
@@ -15,15 +16,36 @@ export function unstartedProblem(view: ClusterView, policy: Policy, member: Memb
   const word = memberArgument(member, view.members);
   const command = member.replaces === 0 ? 'member add' : 'member replace';
   const start = `Start it with the environment that "${command}" printed, or with --cluster-dir or --join.`;
-  const isOverdue = member.track.lookedAtMs - member.addedAtMs >= policy.learnerStallMs;
-  if (isOverdue || view.alarms.some(({ alarm, memberId }) => alarm === 'never-started' && memberId === member.id)) {
+  const isOverdue =
+    member.track.lookedAtMs - member.addedAtMs >= policy.learnerStallMs ||
+    view.alarms.some(({ alarm, memberId }) => alarm === 'never-started' && memberId === member.id);
+  const problem = isOverdue ? problemOf('never-started', member, cause) : problemOf('awaiting-start', member);
+  const namesake = view.standbys.find((standby) => runsElsewhere(standby, member));
+  if (namesake !== undefined) {
     return withCommand(
-      problemOf('never-started', member, cause),
+      problem,
+      ['member', 'update', word, `--peer-urls=${namesake.peerUrls.join()}`],
+      (update) =>
+        `It was added with ${member.peerUrls.join()}, but a standby of that name has another peer URL. If you meant that machine, run ${update}.`,
+    );
+  }
+  if (isOverdue) {
+    return withCommand(
+      problem,
       ['member', 'remove', word],
       (remove) => `${start} If it runs, read its log. To give it up, run ${remove}.`,
     );
   }
-  return { ...problemOf('awaiting-start', member), remedy: `${start} ${afterStart(view, policy, member, word)}` };
+  return { ...problem, remedy: `${start} ${afterStart(view, policy, member, word)}` };
+}
+
+/** Any machine may report any name, so only a trusted one is suggested. */
+function runsElsewhere(
+  { name, peerUrls, connected, untrusted, standbyOnly }: StandbyView,
+  member: MemberView,
+): boolean {
+  const isUsable = connected && untrusted === undefined && !standbyOnly;
+  return isUsable && name === member.name && !peerUrls.some((url) => member.peerUrls.includes(url));
 }
 
 function afterStart(view: ClusterView, policy: Policy, member: MemberView, word: string): string {

@@ -24,7 +24,7 @@ import { DEFAULT_LEAVE_MS } from '../../ladder/api/departure-service.js';
 import { invalid, promotionOf } from '../../ladder/api/ladder-service.js';
 import { whyNotRemovable } from '../../ladder/api/standbys.js';
 import { withAutomaticSize } from './carry-out.js';
-import { isMember, labelOf, machineNamed, quoted } from './machines.js';
+import { isMember, labelOf, quoted, subjectOf } from './machines.js';
 import { type Model, type ModelMember, withLeader, withMembers, withStandby } from './model.js';
 import { NEW_MEMBER, standbyAt, withChange, withTables } from './table-changes.js';
 
@@ -45,7 +45,7 @@ const checked = (check: CheckResult, text: string, change: () => Model): Tried =
 const onMember =
   (tried: MemberCommand): Command =>
   (model, command, options) => {
-    const machine = machineNamed(model, command.machine);
+    const machine = subjectOf(model, command);
     if (isMember(machine)) return tried(model, machine, command, options);
     return { ok: false, text: `${labelOf(machine)} is a standby, not a member` };
   };
@@ -103,13 +103,13 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     return { ok: true, text: `${who} takes over as the leader`, model: withLeader(model, member.id) };
   }),
   approve: (model, command) => {
-    const machine = machineNamed(model, command.machine);
+    const machine = subjectOf(model, command);
     if (isMember(machine)) return { ok: false, text: `${labelOf(machine)} is a member, not a standby` };
     const approved = withStandby(model, machine.registrationId, { untrusted: undefined });
     return { ok: true, text: `standby ${labelOf(machine)} is approved`, model: approved };
   },
   'remove-standby': (model, command) => {
-    const machine = machineNamed(model, command.machine);
+    const machine = subjectOf(model, command);
     if (isMember(machine)) return { ok: false, text: `${labelOf(machine)} is a member, not a standby` };
     const obstacle = whyNotRemovable(machine);
     if (obstacle !== undefined) return { ok: false, text: obstacle };

@@ -36,6 +36,17 @@ export function machineNamed({ members, standbys }: Model, word: string): Machin
   throw refusal(StatusCode.FAILED_PRECONDITION, text);
 }
 
+/** A member and a standby may share a name. As in the real command, the one that it applies to is meant. */
+export function subjectOf(
+  model: Model,
+  { type, machine }: { readonly type: string; readonly machine: string },
+): Machine {
+  const meant = type === 'approve' || type === 'remove-standby' ? { members: [] } : { standbys: [] };
+  const narrowed = { ...model, ...meant };
+  const hasName = [...narrowed.members, ...narrowed.standbys].some(({ name }) => name === machine);
+  return machineNamed(hasName ? narrowed : model, machine);
+}
+
 export function machinesIn({ members, standbys }: Model, zone: string): Machine[] {
   const zoned = [...members, ...standbys].filter((machine) => machine.zone !== '');
   const found = zoned.filter((machine) => machine.zone === zone);

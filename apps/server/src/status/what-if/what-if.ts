@@ -8,7 +8,7 @@ import { invalid } from '../../ladder/api/ladder-service.js';
 import type { Ladder } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
 import { tryCommand } from './commands.js';
-import { labelOf, machineNamed, machinesIn } from './machines.js';
+import { labelOf, machineNamed, machinesIn, subjectOf } from './machines.js';
 import { type Model, modelOf } from './model.js';
 import { outcomeOf } from './outcome.js';
 import type { SlowDisks } from './slow-disks.js';
@@ -41,9 +41,7 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest, disks?: SlowDis
   const named = fail.map((word) => machineNamed(model, word));
   const failing = [...named, ...[...new Set(failZones)].flatMap((zone) => machinesIn(model, zone))];
   const subject =
-    command === undefined || command.machine === '' || command.type === 'add'
-      ? []
-      : [machineNamed(model, command.machine)];
+    command === undefined || command.machine === '' || command.type === 'add' ? [] : [subjectOf(model, command)];
 
   const timeline = new Timeline(model, [...subject, ...named], failing);
   if (failing.length > 0) timeline.fail(failing, disks);
