@@ -226,6 +226,10 @@ export class Cluster implements AsyncDisposable {
     if (this.#jobs.get(name)?.next) throw wrong('the name of a job', name, 'one that no other job of this copy has');
     const job = outsideLocks(() => new CronJob(this.#context, name, expression, work, options));
     this.#jobs.set(name, job);
+    const forget = (): void => {
+      if (this.#jobs.get(name) === job) this.#jobs.delete(name);
+    };
+    job.ended.then(forget, forget);
     return job;
   }
 

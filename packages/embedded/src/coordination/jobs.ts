@@ -39,13 +39,14 @@ const MAX_SLEEP_MS = 10_000;
 const HAND_OVER_MS = GRACE_MS - 2000;
 
 export class CronJob implements Job {
+  /** Resolves when the job claims no more times, and its last run has ended. */
+  readonly ended: Promise<void>;
   readonly #context: Context;
   readonly #name: string;
   readonly #schedule: Schedule;
   readonly #work: (run: JobRun) => unknown;
   readonly #stop: ReturnType<typeof linkSignals>;
   readonly #cutRuns: CutRuns | undefined;
-  readonly #running: Promise<void>;
   #current: Promise<void> | undefined;
 
   constructor(
@@ -65,7 +66,7 @@ export class CronJob implements Job {
       this.#stop.unlink();
       this.#cutRuns?.close();
     };
-    this.#running = context.track(this.#loop().finally(close));
+    this.ended = context.track(this.#loop().finally(close));
   }
 
   get next(): Date | null {
@@ -79,7 +80,7 @@ export class CronJob implements Job {
 
   stop(): Promise<void> {
     this.#stop.abort(stopped(`the job ${JSON.stringify(this.#name)}`));
-    return atMost(GRACE_MS, this.#running);
+    return atMost(GRACE_MS, this.ended);
   }
 
   async #loop(): Promise<void> {

@@ -34,7 +34,7 @@ export async function inheritData(folder: MemberFolder, options: MemberOptions):
   const [latest] = folderPaths(dirname(folder.path))
     .map((path) => new MemberFolder(path))
     .filter((other) => other.marks().some((mark) => marks.includes(mark)) && existsSync(other.dataDir))
-    .sort((one, other) => startedAtMs(other) - startedAtMs(one));
+    .sort((one, other) => usedAtMs(other) - usedAtMs(one));
   if (latest === undefined) return true;
   if (!(await latest.isAbandoned())) return false;
   try {
@@ -53,6 +53,6 @@ function marksOf({ host, port, peers, secret, previousSecret = secret }: MemberO
   return peers.flatMap((peer) => [secret, previousSecret].map((key) => digest([hostname(), host, port, peer, key])));
 }
 
-function startedAtMs({ path }: MemberFolder): number {
+function usedAtMs({ path }: MemberFolder): number {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
