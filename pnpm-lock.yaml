@@ -753,9 +753,21 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      '@understudy/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
+      '@understudy/embedded':
+        specifier: workspace:*
+        version: link:../../packages/embedded
       '@understudy/membership':
         specifier: workspace:*
         version: link:../../packages/membership
+      '@understudy/server':
+        specifier: workspace:*
+        version: link:../../apps/server
 
   tools/conformance:
     dependencies:

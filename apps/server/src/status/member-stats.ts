@@ -22,8 +22,10 @@ export function openMetrics(opened: OpenMember, config: Config, grpcBytes: Proce
   state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);
   state.counts.onApplied = (command, ok, durationMs) => metrics.operations.applied(command, ok, durationMs);
   state.counts.onCompacted = (durationMs) => metrics.works.compacted(durationMs);
+  const isMember = (id: number): boolean => state.members.get(id) !== undefined;
   node.on('tick', (lateMs) => {
     observe(lateMs);
+    peers.retain(isMember);
     if (node.isLeader) metrics.counts.lateHeartbeats += Math.floor(lateMs / config.heartbeatIntervalMs);
   });
   node.on('leader-change', () => {

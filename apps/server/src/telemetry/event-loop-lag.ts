@@ -16,6 +16,7 @@ export interface LagFigures {
 }
 
 export class EventLoopLag {
+  static #sampled: EventLoopLag | undefined;
   readonly #histogram: Histogram;
   /** Included in each of its values. */
   readonly #includedNs: number;
@@ -36,11 +37,13 @@ export class EventLoopLag {
     };
   }
 
-  /** Measured by the runtime, with a timer of its own. */
+  /** Measured by the runtime, with one timer for the whole process. */
   static sampled(): EventLoopLag {
+    if (EventLoopLag.#sampled !== undefined) return EventLoopLag.#sampled;
     const histogram = monitorEventLoopDelay({ resolution: SAMPLE_INTERVAL_MS });
     histogram.enable();
-    return new EventLoopLag(histogram, SAMPLE_INTERVAL_MS * 1e6);
+    EventLoopLag.#sampled = new EventLoopLag(histogram, SAMPLE_INTERVAL_MS * 1e6);
+    return EventLoopLag.#sampled;
   }
 
   /** The figures of the last `measure`. They stay the same if there was no sample between two calls. */

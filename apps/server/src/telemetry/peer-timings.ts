@@ -29,8 +29,10 @@ export class PeerTimings {
   readonly #snapshots = { out: this.#snapshotMetrics('out'), in: this.#snapshotMetrics('in') };
   /** By peer. Pings are rare, so the transport's smoothed value follows a change only after minutes. */
   readonly lastRoundTripMs = new Map<number, number>();
+  readonly #peers = new Set<number>();
 
   roundTrip(peer: number, durationMs: number): void {
+    this.#peers.add(peer);
     this.lastRoundTripMs.set(peer, durationMs);
     this.#roundTrips.observe({ To: formatId(peer) }, durationMs / 1000);
   }
@@ -38,8 +40,20 @@ export class PeerTimings {
   snapshotEnded({ peer, direction, ok, elapsedMs }: EndedSnapshot): void {
     const { success, failures, duration } = this.#snapshots[direction];
     const labels = { [DIRECTIONS[direction].label]: formatId(peer) };
+    this.#peers.add(peer);
     (ok ? success : failures).inc(labels);
     if (ok) duration.observe(labels, elapsedMs / 1000);
+  }
+
+  /** Drops the series of former members. */
+  retain(isMember: (peer: number) => boolean): void {
+    for (const peer of this.#peers) {
+      if (isMember(peer)) continue;
+      this.#peers.delete(peer);
+      this.lastRoundTripMs.delete(peer);
+      const snapshots = Object.values(this.#snapshots).flatMap((one) => [one.success, one.failures, one.duration]);
+      for (const metric of [this.#roundTrips, ...snapshots]) metric.remove(formatId(peer));
+    }
   }
 
   #snapshotMetrics(direction: keyof typeof DIRECTIONS): SnapshotMetrics {

@@ -1,6 +1,6 @@
 /** Figures of the process itself: those that Node programs usually have, how late its event loop is, its open files. */
 import { getHeapStatistics } from 'node:v8';
-import { collectDefaultMetrics, type Registry } from 'prom-client';
+import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import type { EventLoopLag } from './event-loop-lag.js';
 import { droppedLogLines } from './log-output.js';
 import { descriptorLimit, usedDescriptors } from './process-usage.js';
@@ -8,6 +8,9 @@ import { Scraped } from './scraped.js';
 
 /** The longest interval of a timer. */
 const NEVER_MS = 2 ** 31 - 1;
+
+/** They start observers that never end, so all roles and servers of a process share them. */
+let defaultMetrics: readonly Metric[] | undefined;
 
 export function processRegistry(lag: EventLoopLag): Registry {
   const scraped = usualFigures(lag);
@@ -45,7 +48,8 @@ export function processRegistry(lag: EventLoopLag): Registry {
 export function usualFigures(lag: EventLoopLag): Scraped {
   const scraped = new Scraped();
   const { registry } = scraped;
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: NEVER_MS });
+  defaultMetrics ??= startDefaultMetrics();
+  for (const metric of defaultMetrics) registry.registerMetric(metric);
   for (const figure of ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'] as const) {
     const name = `nodejs_eventloop_lag_${figure}_seconds`;
     registry.removeSingleMetric(name);
@@ -58,4 +62,10 @@ export function usualFigures(lag: EventLoopLag): Scraped {
   );
   scraped.counter('understudy_log_lines_dropped_total', 'Lines of the log that could not be written.', droppedLogLines);
   return scraped;
+}
+
+function startDefaultMetrics(): Metric[] {
+  const register = new Registry();
+  collectDefaultMetrics({ register, eventLoopMonitoringPrecision: NEVER_MS });
+  return register.getMetricsAsArray().flatMap(({ name }) => register.getSingleMetric(name) ?? []);
 }
