@@ -78,6 +78,9 @@ const CLIENT_URLS = [
 ] as const;
 
 const ADD_HELP = `
+At etcd, a member that is added without --learner votes at once. If etcd would have no quorum until
+that member runs, the command needs --voter.
+
 Example:
   ctl member add n4 --learner --peer-urls=http://10.0.0.4:2380 | grep ^UNDERSTUDY_ >n4.env
   set -a; . ./n4.env; understudy                # on the new machine
@@ -113,14 +116,29 @@ function addAdd(group: Command, context: RunContext): void {
     await withClient(context, command, async ({ client, printer }) => {
       // Before the change, which may cost the quorum.
       const [shared, taken] = await Promise.all([sharedFlagsOf(client), nameNotes(client, name, peerUrls)]);
-      const answer = isEtcds(flags)
+      const isEtcd = client.serverKind === 'etcd';
+      if (isEtcd && role === AddedRole.JOIN) await refuseLossOfQuorum({ client }, name);
+      const answer = isEtcds(isEtcd ? { ...flags, voter: false } : flags)
         ? await client.call(methods.memberAdd, { name, peerUrls, isLearner: role === AddedRole.LEARNER })
         : await addByLadder({ client }, { name, peerUrls, role, promote: flags.promote ?? '', zone: flags.zone ?? '' });
-      printer.memberAdd(name, answer, { ...newcomer, flags: shared.items, isEtcd: client.serverKind === 'etcd' });
+      printer.memberAdd(name, answer, { ...newcomer, flags: shared.items, isEtcd });
+      if (isEtcd && role !== AddedRole.LEARNER)
+        warn(context, [`etcd counts ${name} as a voter at once; start it now.`]);
       warn(context, [...taken, ...startNotes(newcomer, answer), ...withheldNotes(newcomer, shared)]);
       warn(context, await sizeNotes(client, answer));
     });
   });
+}
+
+/** etcd itself refuses the change if too many voters are down, but never for a single voter. @throws CtlError */
+async function refuseLossOfQuorum({ client }: Pick<CommandScope, 'client'>, name: string): Promise<void> {
+  const voters = (await client.cluster.memberList()).members.filter(({ isLearner }) => !isLearner);
+  const started = voters.filter(({ clientUrls }) => clientUrls.length > 0);
+  if (2 * started.length > voters.length + 1) return;
+  throw new CtlError(
+    ExitCode.error,
+    `etcd would count ${name} as a voter at once, and have no quorum until it runs; add it with --learner and promote it later, or accept the outage with --voter`,
+  );
 }
 
 /** @throws CtlError if no server would start with this name or these URLs */

@@ -108,7 +108,8 @@ export function printWhatIf(context: RunContext, command: Command, question: Que
     const scenario = typeof question === 'function' ? await question(client) : question;
     const answer = await client.ladder.whatIf(scenario).catch((error: unknown) => {
       if (!(error instanceof ClientError) || error.code !== 'UNIMPLEMENTED') throw error;
-      throw new CtlError(ExitCode.badFeature, `${error.endpoint} runs an earlier release, which has no previews`);
+      const server = client.serverKind === 'etcd' ? 'is an etcd' : 'runs an earlier release';
+      throw new CtlError(ExitCode.badFeature, `${error.endpoint} ${server}, which has no previews`);
     });
     if (answer.refusal !== '') throw new CtlError(ExitCode.error, `the command would be refused: ${answer.refusal}`);
     printer.report(timelineReport(answer, context.io.columns));

@@ -58,6 +58,10 @@ async function look({ client, flags }: CommandScope): Promise<ClusterStatusRespo
     .then((surveyed) => surveyed && { surveyed })
     .catch(() => undefined);
   const led = client.call(methods.clusterStatus, {}, { signal }).catch(async (error: unknown) => {
+    if (client.serverKind === 'etcd') {
+      const text = 'this server is an etcd, which has no such status; use "ctl endpoint status --cluster"';
+      throw new CtlError(ExitCode.error, text, { cause: error });
+    }
     const isAbsent = error instanceof ClientError && ['UNAVAILABLE', 'DEADLINE_EXCEEDED'].includes(error.code);
     return (isAbsent || isOfLearner(error) ? await survey : undefined) ?? Promise.reject(withoutTimeout(error));
   });

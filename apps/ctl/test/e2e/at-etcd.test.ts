@@ -1,7 +1,7 @@
 // The tool against a real etcd.
 import { join } from 'node:path';
 import { lacks, TestCluster, waitUntil } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { capture } from '../capture.js';
 
 describe.skipIf(lacks('etcd'))('at an etcd', { tags: ['slow'] }, () => {
@@ -28,10 +28,32 @@ describe.skipIf(lacks('etcd'))('at an etcd', { tags: ['slow'] }, () => {
     expect(JSON.parse(await ctl('snapshot', 'status', file, '-w=json'))).toMatchObject({ revision: 4 });
   });
 
-  it.each(['status', 'events', 'policy get', 'migrate status'])('%s says that it needs Understudy', async (command) => {
-    const { code, stderr } = await run(...command.split(' '));
-    expect(code).not.toBe(0);
-    expect(stderr).toContain('is an etcd');
+  it.each(['status', 'events', 'policy get', 'migrate status', 'pause --dry-run'])(
+    '%s says that it needs Understudy',
+    async (command) => {
+      const { code, stderr } = await run(...command.split(' '));
+      expect(code).not.toBe(0);
+      expect(stderr).toContain('is an etcd');
+    },
+  );
+
+  it('a voter that would end the quorum is refused', async () => {
+    const refused = await run('member', 'add', 'n2', '--peer-urls=http://127.0.0.1:1');
+    expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/no quorum.*--learner.*--voter/) });
+    expect(await ctl('member', 'list')).not.toContain('unstarted');
+  });
+
+  it('--voter adds such a voter, and says that it counts at once', async () => {
+    const single = await TestCluster.start({ kind: 'etcd', voters: 1 });
+    onTestFinished(async () =>
+      single
+        .member('n1')
+        .process.end('SIGKILL')
+        .then(() => single.stop()),
+    );
+    const words = ['member', 'add', 'n2', '--voter', '--peer-urls=http://127.0.0.1:1', '--command-timeout=20s'];
+    const added = await capture([`--endpoints=${single.endpoints}`, ...words]);
+    expect(added).toMatchObject({ code: 0, stderr: expect.stringContaining('as a voter at once') });
   });
 
   it("a learner is added with etcd's environment, and is promoted and made the leader by its exact id", async () => {
