@@ -41,6 +41,7 @@ jobs:
           - membership
           - embedded
           - install
+          - routes
           - packages
           - server
           - lives
@@ -84,6 +85,8 @@ jobs:
         run: .ci/install-rclone >> "$GITHUB_PATH"
       - if: matrix.part == 'embedded'
         run: sudo apt-get update && sudo apt-get install --yes redis-server
+      - if: matrix.part == 'routes'
+        run: sudo apt-get update && sudo apt-get install --yes nginx-light
       - if: matrix.part == 'console'
         run: bash .ci/install-chromium
       - if: startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "migrations"]'), matrix.part)

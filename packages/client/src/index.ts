@@ -77,17 +77,17 @@ export type {
   WhatIfResponse,
   WhoAmIResponse,
 } from '@understudy/protocol';
-export type { Access, Auth, UserAddOptions } from './admin/auth.js';
-export type { Cluster, NewMember } from './admin/cluster.js';
+export { type Access, Auth, type UserAddOptions } from './admin/auth.js';
+export { Cluster, type NewMember } from './admin/cluster.js';
 export type { ClusterPicture } from './admin/cluster-picture.js';
-export type { AddedMember, Ladder, PolicyWords, SetPolicyOptions, WhatIf } from './admin/ladder.js';
+export { type AddedMember, Ladder, type PolicyWords, type SetPolicyOptions, type WhatIf } from './admin/ladder.js';
 export type { LeaveOptions } from './admin/leave.js';
-export type { HashKvOptions, Health, Maintenance } from './admin/maintenance.js';
+export { type HashKvOptions, type Health, Maintenance } from './admin/maintenance.js';
 export type { PictureOptions } from './admin/observers.js';
 export type { SnapshotOptions, SnapshotProgress } from './admin/snapshot-download.js';
 export type { ClientDeps, CloseOptions, CompactOptions } from './client/client-base.js';
 export { votingEndpoints } from './client/voting-endpoints.js';
-export type { ConnectionEventMap, ConnectionWatch } from './connections/connection-watch.js';
+export { type ConnectionEventMap, ConnectionWatch } from './connections/connection-watch.js';
 export type { Credentials } from './connections/credentials.js';
 export type { CallOptions } from './contracts/call-options.js';
 export {
@@ -99,14 +99,14 @@ export {
 export type { ClientOptions, ReadersMode } from './contracts/client-options.js';
 export type { RetryMode } from './contracts/retry-policy.js';
 export type { TlsOptions } from './contracts/tls-options.js';
-export type { Elections, Leadership, ObserveOptions } from './keyspace/election.js';
-export type {
-  DeleteOptions,
-  GetOptions,
+export { Elections, Leadership, type ObserveOptions } from './keyspace/election.js';
+export {
+  type DeleteOptions,
+  type GetOptions,
   Keyspace,
-  PutOptions,
-  RangeOptions,
-  ScanOptions,
+  type PutOptions,
+  type RangeOptions,
+  type ScanOptions,
 } from './keyspace/keyspace.js';
 export type { Lock } from './keyspace/lock.js';
 export type {
@@ -127,10 +127,10 @@ export type {
   ResultOfKind,
   TxnResult,
 } from './kv/kv-results.js';
-export { type CompareOperator, compare, op, type TxnBuilder, type TxnSpec } from './kv/txn.js';
+export { type CompareOperator, compare, op, TxnBuilder, type TxnSpec } from './kv/txn.js';
 export type { DeleteOp, GetOp, PutOp, ResultList, TxnOp, TxnResultOf } from './kv/txn-types.js';
-export type { LeaseKeeper, LeaseKeeperEvents, LeaseKeeperOptions } from './leases/lease-keeper.js';
-export type { GrantOptions, Leases, TimeToLiveOptions } from './leases/leases.js';
+export { LeaseKeeper, type LeaseKeeperEvents, type LeaseKeeperOptions } from './leases/lease-keeper.js';
+export { type GrantOptions, Leases, type TimeToLiveOptions } from './leases/leases.js';
 export { EtcdGateway, type EtcdGatewayDeps, type EtcdGatewayOptions } from './mirror/etcd-gateway.js';
 export {
   Mirror,
@@ -139,5 +139,5 @@ export {
 } from './mirror/mirror.js';
 export type { Difference, MirrorCheck, MirrorDestination } from './mirror/mirror-compare.js';
 export { Client } from './node/client.js';
-export type { LiveView, LiveViewEvents, ViewOptions } from './watch/live-view.js';
-export type { WatchEvent, Watcher, WatchOptions, WatchUpdate } from './watch/watcher.js';
+export { LiveView, type LiveViewEvents, type ViewOptions } from './watch/live-view.js';
+export { type WatchEvent, Watcher, type WatchOptions, type WatchUpdate } from './watch/watcher.js';

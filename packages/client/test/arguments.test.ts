@@ -80,3 +80,10 @@ describe('requests that are built without a call', () => {
     expect(make).toThrow(message);
   });
 });
+
+it.each([
+  [{ auth: { username: 'app', password: 'secret' } }, 'auth.user is undefined'],
+  [{ tls: { rootCertificate: 'PEM' } }, 'use tls.ca'],
+])('the names of the package etcd3 are refused: %j', (deps, message) => {
+  expect(() => new Client({ endpoints: ['127.0.0.1:1'], ...(deps as object) })).toThrow(message);
+});

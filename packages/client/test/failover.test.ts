@@ -417,6 +417,20 @@ describe('sync', () => {
     await client.put('k', 'v');
   });
 
+  it.each([
+    ['nothing', (other: FakeCluster) => other.close()],
+    ['another cluster', (other: FakeCluster) => (other.id += 1)],
+    ['a server with the same ids and other data', () => {}],
+  ])('keeps the endpoints if the advertised address leads to %s', async (_, prepare) => {
+    const { cluster, client } = await start(1, { dialTimeoutMs: 30_000 });
+    await using other = await FakeCluster.start();
+    cluster.member(0).describe = () => other.member(0).describe();
+    await prepare(other);
+    await client.put('k', 'v');
+    await client.sync();
+    expect(client.endpoints).toEqual(cluster.endpoints);
+  });
+
   it('never switches from TLS endpoints to plaintext ones', async () => {
     const { cluster, client } = await start(2);
     const endpoints = [cluster.member(0).endpoint, 'https://127.0.0.1:1'];

@@ -1,20 +1,12 @@
-// The gRPC transport against a scripted server: failures that a real etcd or proxy shows only by chance.
+// The gRPC transport against a scripted server.
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { constants, createServer, type ServerHttp2Stream } from 'node:http2';
-import type { AddressInfo } from 'node:net';
-import { encodeGrpcMessage, etcdErrors, findMethodByPath, ResponseHeader, WatchRequest } from '@understudy/protocol';
-import { expect, it, onTestFinished } from 'vitest';
-import { Client } from '../src/index.js';
+import { constants } from 'node:http2';
+import { buffer } from 'node:stream/consumers';
+import { etcdErrors, WatchRequest } from '@understudy/protocol';
+import { expect, it } from 'vitest';
+import { type Handler, refuse, scripted } from './fake/scripted-etcd.js';
 
-type Handler = (stream: ServerHttp2Stream, answer: (fields?: object) => void) => void;
-
-const GRPC = { 'content-type': 'application/grpc' };
-const header = ResponseHeader.create({ clusterId: 1, memberId: 2, revision: 7, raftTerm: 1 });
-
-const refuse =
-  (code: number, text: string): Handler =>
-  (stream) =>
-    stream.respond({ ...GRPC, 'grpc-status': code, 'grpc-message': text }, { endStream: true });
 const reset =
   (code: number): Handler =>
   (stream) =>
@@ -24,29 +16,6 @@ const page =
   (stream) =>
     stream.respond({ ':status': status }, { endStream: true });
 const badGateway = page(502);
-
-/** An etcd whose calls are first answered by these handlers, one for each call, and then succeed. */
-async function scripted(script: Record<string, Handler[]>, version = '3.7.0') {
-  const calls: string[] = [];
-  const server = createServer().on('stream', (stream: ServerHttp2Stream, headers) => {
-    const { name, output, service } = findMethodByPath(String(headers[':path']))!;
-    const answer = (fields: object = {}): void => {
-      stream.respond(GRPC, { waitForTrailers: true });
-      stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 }));
-      stream.end(encodeGrpcMessage(output, output.create({ header, version, leader: 2, ttl: 5, ...fields })));
-    };
-    calls.push(name);
-    stream.on('error', () => {}).resume();
-    const handler = service.startsWith('understudy') ? refuse(12, '') : script[name]?.shift();
-    if (handler === undefined) answer();
-    else handler(stream, answer);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const endpoints = [`127.0.0.1:${(server.address() as AddressInfo).port}`];
-  const client = new Client({ endpoints }, { timeoutMs: 60_000 });
-  onTestFinished(() => client.close().then(() => void server.close()));
-  return { client, calls };
-}
 
 it.each([
   ['no leader', refuse(14, etcdErrors.noLeader.text), 'retried'],
@@ -105,6 +74,16 @@ it.each([
 ])('at etcd %s, a watch that has seen revision 7 resumes at %d', async (version, revision) => {
   const watches: Handler[] = [(_, answer) => answer({ created: true })];
   const resumed = new Promise<Buffer>((resolve) => watches.push((stream) => stream.once('data', resolve)));
-  (await scripted({ Watch: watches }, version)).client.watch('k');
+  (await scripted({ Watch: watches }, { version })).client.watch('k');
   expect(WatchRequest.decode((await resumed).subarray(5)).createRequest?.startRevision).toBe(revision);
+});
+
+it('a snapshot gets a new token if its own has expired, but not for ever', async () => {
+  const expired = refuse(16, etcdErrors.invalidAuthToken.text);
+  const hashOfNothing: Handler = (_, answer) => answer({ blob: createHash('sha256').digest() });
+  const Snapshot = [expired, hashOfNothing, ...Array(100).fill(expired)];
+  const { client, calls } = await scripted({ Snapshot }, { deps: { auth: { user: 'u', password: 'p' } } });
+  expect(await buffer(client.maintenance.snapshot())).toHaveLength(32);
+  expect(calls.filter((name) => name === 'Authenticate')).toHaveLength(2);
+  await expect(buffer(client.maintenance.snapshot())).rejects.toThrow('invalid auth token');
 });

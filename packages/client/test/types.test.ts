@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, expectTypeOf, it } from 'vitest';
 import type { OpResult } from '../src/index.js';
+import * as entry from '../src/index.js';
 
 const read = (file: string): string => readFileSync(new URL(`../src/${file}.ts`, import.meta.url), 'utf8');
 
@@ -22,4 +23,10 @@ it('the package exports the type of every response', () => {
 
 it('the result of an operation is assignable to Record<string, unknown>', () => {
   expectTypeOf<OpResult>().toExtend<Record<string, unknown>>();
+});
+
+it('each class in the declarations exists at run time', () => {
+  const report = readFileSync(new URL('../api/index.api.md', import.meta.url), 'utf8');
+  const classes = [...report.matchAll(/^export class (\w+)/gm)].map(([, name]) => name);
+  expect(Object.keys(entry)).toEqual(expect.arrayContaining(['Elections', ...classes]));
 });

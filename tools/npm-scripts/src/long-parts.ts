@@ -18,6 +18,10 @@ const PARTS = {
     paths: /^packages\/embedded\/|\/released-coordination\./,
   },
   install: { about: 'installs from a git URL, with each package manager', paths: /\/e2e\/install\./ },
+  routes: {
+    about: 'the client under faults, directly and behind proxies',
+    paths: /^packages\/client\//,
+  },
   packages: {
     about: 'the libraries under fuzzing and faults, replicated apps, the tests of the last release',
     paths: /^packages\/|\/released-programs\./,

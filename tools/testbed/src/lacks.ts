@@ -17,6 +17,7 @@ const PACKAGES = {
   'kube-controller-manager': 'none; Kubernetes has it among its server binaries',
   mvn: 'maven',
   nft: 'nftables',
+  nginx: 'nginx-light',
   openssl: 'openssl',
   prometheus: 'prometheus',
   promtool: 'prometheus',

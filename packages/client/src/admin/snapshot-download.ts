@@ -56,13 +56,11 @@ export async function* downloadSnapshot(
   timeoutMs: number,
   options: SnapshotOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { signal, onProgress } = known(options, SNAPSHOT_OPTIONS);
+  const { onProgress } = known(options, SNAPSHOT_OPTIONS);
   if (sha256 === undefined) {
     throw new ClientError('UNIMPLEMENTED', 'a browser cannot check a snapshot', { outcome: 'not-applied' });
   }
-  const state = await connect(dispatcher, timeoutMs, options);
-  const pieces = new Pieces(state);
-  const unlisten = onAbort(signal, () => pieces.fail(cancelled(state)));
+  const pieces = await open(dispatcher, timeoutMs, options);
   const check = new TrailingHash(sha256());
   let bytes = 0;
   try {
@@ -76,9 +74,18 @@ export async function* downloadSnapshot(
     }
     if (check.holds()) return;
     const text = `the snapshot of ${bytes} bytes does not have the hash at its end`;
-    throw new ClientError('DATA_LOSS', text, { outcome: 'not-applied', endpoint: state.endpoint.name });
+    throw new ClientError('DATA_LOSS', text, { outcome: 'not-applied', endpoint: pieces.state.endpoint.name });
   } finally {
-    unlisten();
+    pieces.close();
+  }
+}
+
+/** A stream that is refused for its token is opened again with a new one. */
+async function open(dispatcher: Dispatcher, timeoutMs: number, options: SnapshotOptions): Promise<Pieces> {
+  for (let refusals = 0; ; refusals += 1) {
+    const pieces = new Pieces(await connect(dispatcher, timeoutMs, options), options.signal);
+    await pieces.arrival();
+    if (pieces.failure === undefined || !dispatcher.renewToken(pieces.state, pieces.failure, refusals)) return pieces;
     pieces.close();
   }
 }
@@ -107,17 +114,21 @@ function cancelled(state: EndpointState | undefined): ClientError {
 // Pieces that were received and not read yet; the server's credit limits their size.
 class Pieces implements StreamSink {
   readonly manualCredit = true;
+  readonly state: EndpointState;
+  /** The error with which the stream has ended. */
+  failure: RpcError | undefined = undefined;
   private readonly queue: Piece[] = [];
   // pieces before `head` were read
   private head = 0;
   private waiter: (() => void) | undefined = undefined;
   private ended = false;
   private error: Error | undefined = undefined;
-  private readonly state: EndpointState;
+  private readonly unlisten: () => void;
   private readonly stream: Stream<SnapshotRequest> | undefined;
 
-  constructor(state: EndpointState) {
+  constructor(state: EndpointState, signal: AbortSignal | undefined) {
     this.state = state;
+    this.unlisten = onAbort(signal, () => this.fail(cancelled(state)));
     try {
       this.stream = state.connection?.session.openStream(MaintenanceService.methods.snapshot, this);
       this.stream?.send({});
@@ -134,25 +145,29 @@ class Pieces implements StreamSink {
   }
 
   end(error: RpcError | undefined): void {
+    this.failure = error;
     if (error === undefined) this.ended = true;
     else this.error ??= serverError(error, this.state.endpoint.name, 'not-applied');
     this.wake();
   }
 
-  fail(error: ClientError): void {
+  private fail(error: ClientError): void {
     this.error = error;
     this.wake();
   }
 
+  /** Resolves when there is a piece to read, or the stream is over. */
+  async arrival(): Promise<void> {
+    if (this.error !== undefined || this.ended || this.head < this.queue.length) return;
+    await new Promise<void>((resolve) => {
+      this.waiter = resolve;
+    });
+  }
+
   async next(): Promise<Piece | undefined> {
-    for (;;) {
-      if (this.error !== undefined) throw this.error;
-      if (this.head < this.queue.length) break;
-      if (this.ended) return undefined;
-      await new Promise<void>((resolve) => {
-        this.waiter = resolve;
-      });
-    }
+    await this.arrival();
+    if (this.error !== undefined) throw this.error;
+    if (this.head === this.queue.length) return undefined;
     const piece = this.queue[this.head] as Piece;
     this.head += 1;
     if (this.head === this.queue.length) {
@@ -167,6 +182,7 @@ class Pieces implements StreamSink {
   }
 
   close(): void {
+    this.unlisten();
     this.stream?.cancel();
   }
 

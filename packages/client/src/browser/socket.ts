@@ -54,8 +54,6 @@ export function openSocket({ endpoint, protocol, events }: SocketDeps, { dialTim
       socket.send(frame);
       queueMicrotask(() => whenSent(sent));
     },
-    pauseReading: () => {},
-    resumeReading: () => {},
     terminate: () => socket.close(),
   };
 }

@@ -41,6 +41,9 @@ export class Call implements ResponseSink, Expiring {
   prevDeadline: Expiring | undefined = undefined;
 
   settled = false;
+  /** Its place in the `CallQueue`. The lane is undefined unless it waits there. */
+  lane: string | undefined = undefined;
+  ticket = 0;
   /** The endpoint of the present attempt; undefined while the call waits. */
   state: EndpointState | undefined = undefined;
   /** That of the present attempt. The endpoint may have a new one by now, if the server is stopping. */

@@ -1,11 +1,12 @@
 // Carries calls to their end. It assigns each to an endpoint, retries it if that is safe, and settles it once: with the
 // answer, or with a ClientError that states the known outcome. The number of calls and the time that they wait are
 // limited.
+
 import {
   type CallMetadata,
   type MethodDescriptor,
   type ResponseHeader,
-  type RpcError,
+  RpcError,
   StatusCode,
 } from '@understudy/protocol';
 import { backoffMs, onAbort } from '@understudy/waiting';
@@ -37,6 +38,7 @@ import { DeadlineList } from '../runtime/deadline-list.js';
 import { afterTurn } from '../runtime/timers.js';
 import { Call, type CallOwner, type CallSpec } from './call.js';
 import { callKind, readKind } from './call-kind.js';
+import { CallQueue } from './call-queue.js';
 import { checkMessage } from './check-message.js';
 import { rawMethod } from './raw-method.js';
 import { StreamLine, type StreamRoute } from './stream-line.js';
@@ -54,10 +56,9 @@ export class Dispatcher implements CallOwner {
   private readonly options: ResolvedClientOptions;
   // every unsettled call
   private readonly deadlines = new DeadlineList();
-  // the number of unsettled calls: waiting.size <= pending <= maxPendingCalls
+  // the number of unsettled calls: pending <= maxPendingCalls
   private pending = 0;
-  // in the order in which they were made
-  private readonly waiting = new Set<Call>();
+  private readonly waiting = new CallQueue();
   private readonly streams: StreamLine;
   private readonly defaultMetadata: CallMetadata;
   private draining = false;
@@ -168,6 +169,11 @@ export class Dispatcher implements CallOwner {
   // ---- assigning calls to endpoints ----
 
   private place(call: Call): void {
+    if (!this.waiting.isEmpty) {
+      this.waiting.add(call);
+      this.drainSoon();
+      return;
+    }
     const state = this.find(call);
     if (state === undefined) this.waiting.add(call);
     else this.send(call, state);
@@ -176,8 +182,10 @@ export class Dispatcher implements CallOwner {
   private find({ spec: { pinned, preferLeader, toReader }, avoid, failures }: Call): EndpointState | undefined {
     const triesReader = toReader !== undefined && (failures === 0 || !this.pool.readers.hasFallback);
     const reader = triesReader ? this.pool.routeToReader(toReader) : undefined;
-    if (reader !== undefined) return reader;
-    return pinned === undefined ? this.pool.route(preferLeader, avoid) : this.pool.routeTo(pinned);
+    if (reader?.hasRoom) return reader;
+    const state = pinned === undefined ? this.pool.route(preferLeader, avoid) : this.pool.routeTo(pinned);
+    if (state === undefined || state.hasRoom) return state;
+    return pinned === undefined && !preferLeader ? this.pool.voterWithRoom() : undefined;
   }
 
   /** The present attempt is at a reader, and a voter could take the call over. */
@@ -196,7 +204,7 @@ export class Dispatcher implements CallOwner {
     const { method, payload } = call.spec;
     // A reader that is cut off holds a linearizable read, so half of the time is kept for a voter.
     const metadata = this.canFallBack(call) ? { timeoutMs: Math.ceil(call.spec.timeoutMs / 2) } : call.metadata;
-    const id = state.connection?.session.call(rawMethod(method), payload, call, metadata);
+    const id = state.connection?.call(rawMethod(method), payload, call, metadata);
     // A refused call has failed already, and may be on another endpoint by now.
     if (id !== undefined && id !== 0) call.id = id;
   }
@@ -211,29 +219,30 @@ export class Dispatcher implements CallOwner {
     return await this.streams.wait(route, signal);
   }
 
+  /** For a stream that has failed, after `refusals` refused tokens. Returns true if the endpoint gets a new token. */
+  renewToken(state: EndpointState, error: RpcError, refusals: number): boolean {
+    const { hint } = this.pool.classify(error, refusals);
+    if (isAboutToken(hint)) this.pool.applyHint(hint, state);
+    return isAboutToken(hint);
+  }
+
   /** Assigns the waiting calls in order, as far as there is room; at most once per turn of the event loop. */
   drainSoon(): void {
-    if (this.draining || this.waiting.size + this.streams.size === 0) return;
+    if (this.draining || (this.waiting.isEmpty && this.streams.size === 0)) return;
     this.draining = true;
     afterTurn(() => {
       this.draining = false;
       this.streams.place();
-      for (const call of this.waiting) {
-        const state = this.find(call);
-        if (state !== undefined) {
-          this.waiting.delete(call);
-          this.send(call, state);
-        } else if (call.spec.pinned === undefined) {
-          // No room for this call, so those behind it wait too.
-          break;
-        }
-      }
+      this.waiting.drain(
+        (call) => this.find(call),
+        (call, state) => this.send(call, state),
+      );
     });
   }
 
   /** Every endpoint will refuse these credentials: the waiting calls fail with the server's error. */
   refuseWaiting(error: RpcError): void {
-    for (const call of [...this.waiting]) {
+    for (const call of this.waiting.calls()) {
       call.lastError = error;
       this.settle(call).reject(failureOf(call, error));
     }
@@ -267,12 +276,16 @@ export class Dispatcher implements CallOwner {
   // ---- results of attempts ----
 
   answered(call: Call, payload: Uint8Array): void {
-    const { state } = call;
+    const { state, connection } = call;
     if (call.settled) return;
     let result: unknown;
     try {
       const answer = call.spec.method.output.decode(payload) as { header?: ResponseHeader };
-      if (answer.header !== undefined) this.pool.observe(answer.header);
+      const change = answer.header && connection && this.pool.observe(answer.header, connection);
+      if (change !== undefined) {
+        this.answeredByOther(call, change);
+        return;
+      }
       result = call.spec.finish(answer);
     } catch (cause) {
       const details = { outcome: outcomeFor(call.spec.kind, 'unknown'), endpoint: state?.endpoint.name, cause };
@@ -280,6 +293,17 @@ export class Dispatcher implements CallOwner {
       return;
     }
     this.settle(call).resolve(result);
+  }
+
+  /** A read is made again, once the next connection has been checked. */
+  private answeredByOther(call: Call, change: ClientError): void {
+    const { kind, mode } = call.spec;
+    const isSecond = call.lastError?.cause instanceof ClientError;
+    if (kind === 'read' && mode !== 'never' && !isSecond) {
+      this.failed(call, new RpcError(StatusCode.UNAVAILABLE, change.message, { retryable: true, cause: change }));
+    } else {
+      this.settle(call).reject(withOutcome(change, outcomeFor(kind, 'unknown')));
+    }
   }
 
   failed(call: Call, error: RpcError): void {
@@ -364,7 +388,7 @@ export class Dispatcher implements CallOwner {
     call.settled = true;
     if (!expired) this.deadlines.remove(call);
     this.pending -= 1;
-    if (this.waiting.size > 0) this.waiting.delete(call);
+    this.waiting.delete(call);
     if (call.retryTimer !== undefined) clearTimeout(call.retryTimer);
     call.unlisten?.();
     if (this.pending === 0) this.idle?.();

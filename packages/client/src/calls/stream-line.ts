@@ -1,5 +1,5 @@
 // Streams that wait for a connection: of watches, lease renewals and snapshots. Their number is limited by that of the
-// watchers and leases, and none waits for another.
+// watchers and leases, so none waits for capacity, or for a call.
 import { onAbort } from '@understudy/waiting';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';

@@ -1,7 +1,8 @@
 // The client of one cluster. The dispatcher carries its calls, over connections that the endpoint pool keeps.
+
 import { type CompactionResponse, KVService, type MethodDescriptor } from '@understudy/protocol';
 import { parseHexId } from '@understudy/protocol/internal';
-import { atMost } from '@understudy/waiting';
+import { atMost, unlessAborted } from '@understudy/waiting';
 import { Auth } from '../admin/auth.js';
 import { Cluster } from '../admin/cluster.js';
 import { Ladder } from '../admin/ladder.js';
@@ -13,7 +14,7 @@ import type { Credentials } from '../connections/credentials.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/endpoint.js';
 import { EndpointPool } from '../connections/endpoint-pool.js';
 import type { Platform } from '../connections/platform.js';
-import { callable, flag, known, type Names, text, wrong } from '../contracts/arguments.js';
+import { callable, checkSignal, flag, known, type Names, text, wrong } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 import { invalidArgument } from '../contracts/client-error.js';
 import { type ClientOptions, type ResolvedClientOptions, resolveOptions } from '../contracts/client-options.js';
@@ -24,6 +25,7 @@ import type { LeaseKeeper } from '../leases/lease-keeper.js';
 import { Leases } from '../leases/leases.js';
 import { LockLeases, RELEASE_MS } from '../leases/lock-leases.js';
 import { inBackground } from '../runtime/timers.js';
+import { verifiedEndpoints } from './verified-endpoints.js';
 import { startedEndpoints, votingEndpoints } from './voting-endpoints.js';
 
 /** The endpoints and credentials of a client. */
@@ -155,14 +157,19 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
 
   /**
    * Fetches the member list and uses the client URLs of its voters; with `readers`, of all members. If one of the
-   * client's endpoints is `https`, only `https` URLs are used.
+   * client's endpoints is `https`, only `https` URLs are used. The endpoints stay unless one of those URLs leads to the
+   * same cluster.
    */
   async sync(options: CallOptions = NO_OPTIONS): Promise<void> {
     const { members } = await this.cluster.memberList(options);
     const urls = this.core.options.readers === 'none' ? votingEndpoints(members) : startedEndpoints(members);
-    const usable = urls.filter((url) => offeredEndpoint(url, this.core.pool.isSecure) !== undefined);
-    // If no member advertises a usable URL, the endpoints stay.
-    if (usable.length > 0) this.setEndpoints(usable);
+    const { pool } = this.core;
+    const offered = urls.flatMap((url) => offeredEndpoint(url, pool.isSecure) ?? []);
+    const before = this.endpoints.join();
+    const usable = await unlessAborted(verifiedEndpoints(pool, offered), options.signal, () => []);
+    checkSignal(options.signal);
+    // Endpoints that the caller has set meanwhile take precedence.
+    if (usable.length > 0 && this.endpoints.join() === before) this.setEndpoints(usable.map(({ name }) => name));
   }
 
   /**
@@ -210,6 +217,7 @@ function assemble(platform: Platform, deps: ClientDeps, options: ResolvedClientO
   if (options.transport === 'grpc' && platform.openGrpc === undefined) {
     throw invalidArgument('transport: a browser cannot use gRPC');
   }
+  checkNames(deps);
   const pinnedId = clusterId === undefined ? undefined : parseClusterId(clusterId);
   const connections = new ConnectionWatch();
   const pool: EndpointPool = new EndpointPool(
@@ -255,6 +263,20 @@ function assemble(platform: Platform, deps: ClientDeps, options: ResolvedClientO
     observers,
     watchers: new Set(),
   };
+}
+
+/** Programs that come from the package `etcd3` have other names. Further options of `node:tls` are passed on. */
+function checkNames({ auth, tls }: ClientDeps): void {
+  if (typeof auth === 'object') for (const name of ['user', 'password'] as const) text(`auth.${name}`, auth?.[name]);
+  for (const [theirs, ours] of [
+    ['rootCertificate', 'ca'],
+    ['certChain', 'cert'],
+    ['privateKey', 'key'],
+  ] as const) {
+    if (tls && Reflect.get(tls, theirs) !== undefined && tls[ours] === undefined) {
+      throw invalidArgument(`tls.${theirs} is not an option here; use tls.${ours}`);
+    }
+  }
 }
 
 async function sendOnce(core: Core, txn: TxnSpec): Promise<void> {

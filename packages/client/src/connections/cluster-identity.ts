@@ -1,12 +1,14 @@
 // Which cluster the client talks to. Revisions, leases and locks have a meaning only in one history, so everything that
-// depends on them listens to `signal`. A connection never changes its cluster, so each is checked once.
-import { ClusterService, type ResponseHeader, type StatusResponse } from '@understudy/protocol';
+// depends on them listens to `signal`. Each connection is checked when it opens, and closes if another cluster answers.
+
+import { ClusterService, type ResponseHeader, RpcError, type StatusResponse } from '@understudy/protocol';
 import type { ClientError } from '../contracts/client-error.js';
 import { otherCluster, rolledBack } from '../contracts/cluster-change.js';
 import { sleepInBackground } from '../runtime/timers.js';
 import { takesTraffic } from './balancer.js';
 import type { Connection } from './connection.js';
 import type { EndpointState } from './endpoint-state.js';
+import { hedged } from './hedge.js';
 
 export interface ClusterIdentityDeps {
   readonly pinnedId: number | undefined;
@@ -19,6 +21,8 @@ export interface ClusterIdentityDeps {
 const RECHECK_MS = 500;
 /** A cluster without a leader in so many checks in a row is not just holding an election. */
 const LEADERLESS_CHECKS = 7;
+/** How often a status is requested, until a proxy passes it to a given member. */
+const STATUS_ATTEMPTS = 7;
 
 export class ClusterIdentity {
   /** Undefined until the first endpoint has answered, unless it is pinned. */
@@ -29,6 +33,7 @@ export class ClusterIdentity {
   private history = new AbortController();
   // the highest in any answer of this history
   private revision = 0;
+  private isRechecking = false;
 
   constructor(deps: ClusterIdentityDeps, timeoutMs: number) {
     this.deps = deps;
@@ -42,8 +47,10 @@ export class ClusterIdentity {
     return this.history.signal;
   }
 
-  observe({ revision }: ResponseHeader): void {
-    if (revision > this.revision) this.revision = revision;
+  /** A gRPC proxy keeps its connection across a restore, so there an older revision is a reason to check again. */
+  observe({ revision }: ResponseHeader, connection?: Connection): void {
+    if (revision >= this.revision) this.revision = revision;
+    else if (!this.isRechecking && revision > 0 && connection?.isGrpc) void this.recheck(connection);
   }
 
   /** Undefined if a new connection leads to the client's cluster. It may become that if no endpoint is left of the former. */
@@ -72,15 +79,28 @@ export class ClusterIdentity {
    * its id. A member may also just lag, which only a quorum can tell. Without one, the check continues in the background.
    */
   async checkRevision(connection: Connection, seen = this.revision, signal = this.signal): Promise<void> {
-    if (seen === 0 || signal.aborted) return;
+    if (await this.compareRevision(connection, seen, signal)) return;
+    void sleepInBackground(RECHECK_MS).then(() => this.checkRevision(connection, seen, signal));
+  }
+
+  private async recheck(connection: Connection): Promise<void> {
+    if (!this.deps.states().some((state) => state.connection === connection)) return;
+    this.isRechecking = true;
+    await this.compareRevision(connection, this.revision, this.signal);
+    await sleepInBackground(RECHECK_MS);
+    this.isRechecking = false;
+  }
+
+  /** Returns false if the member is behind, and no quorum has told why. */
+  private async compareRevision(connection: Connection, seen: number, signal: AbortSignal): Promise<boolean> {
+    if (seen === 0 || signal.aborted) return true;
     const status = await this.status(connection);
-    if (status?.header === undefined || status.header.revision >= seen || status.isLearner) return;
+    if (!status?.header?.revision || status.header.revision >= seen || status.isLearner) return true;
     const revision = status.leader === 0 ? undefined : await this.committedRevision(connection);
-    if (revision === undefined)
-      void sleepInBackground(RECHECK_MS).then(() => this.checkRevision(connection, seen, signal));
-    else if (revision < seen && !signal.aborted) {
+    if (revision !== undefined && revision < seen && !signal.aborted) {
       this.endHistory(rolledBack(connection.endpoint.name, connection.clusterId, seen, revision));
     }
+    return revision !== undefined;
   }
 
   private mismatch({ endpoint, clusterId }: Connection): ClientError | undefined {
@@ -108,16 +128,28 @@ export class ClusterIdentity {
     ended.abort(change);
   }
 
-  // The member list serves as a read barrier that needs no permission for a key. In etcd 3.4 it is not a barrier.
+  /** Only the member that has passed the barrier is known to have caught up. */
   private async committedRevision(connection: Connection): Promise<number | undefined> {
-    if (connection.etcd !== undefined) {
-      const failure = await connection.etcd.confirmLeader(AbortSignal.timeout(this.timeoutMs));
-      return failure === undefined ? (await this.status(connection))?.header?.revision : undefined;
+    const barrier = await this.readBarrier(connection);
+    if (barrier === undefined || connection.verify(barrier) !== undefined) return undefined;
+    if (barrier.revision > 0) return barrier.revision;
+    for (let attempt = 0; attempt < STATUS_ATTEMPTS; attempt += 1) {
+      const header = (await this.status(connection))?.header;
+      // At etcd, this header followed a refused read, which another member may have answered.
+      if (header === undefined || (connection.etcd !== undefined && connection.spreadsCalls)) return undefined;
+      if (header.memberId === barrier.memberId) return header.revision;
     }
-    return await connection.ask(ClusterService.methods.memberList, { linearizable: true }, this.timeoutMs).then(
-      async () => (await this.status(connection))?.header?.revision,
-      () => undefined,
-    );
+    return undefined;
+  }
+
+  // The member list serves as a read barrier that needs no permission for a key. In etcd 3.4 it is not a barrier.
+  private async readBarrier(connection: Connection): Promise<ResponseHeader | undefined> {
+    if (connection.etcd !== undefined) {
+      const result = await hedged(connection.etcd.confirmLeader, { signal: AbortSignal.timeout(this.timeoutMs) });
+      return result instanceof RpcError ? undefined : result;
+    }
+    const list = connection.ask(ClusterService.methods.memberList, { linearizable: true }, this.timeoutMs);
+    return (await list.catch(() => undefined))?.header;
   }
 
   private async status(connection: Connection | undefined): Promise<StatusResponse | undefined> {

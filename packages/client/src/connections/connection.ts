@@ -1,10 +1,22 @@
 // One connection to one endpoint, by either transport. It chooses the transport, and detects a server that has fallen
 // silent. A connection is dialled once; a reconnect makes a new object.
-import { type MethodDescriptor, RpcError, StatusCode, type StatusResponse } from '@understudy/protocol';
+
+import {
+  type CallMetadata,
+  type MethodDescriptor,
+  type ResponseHeader,
+  type ResponseSink,
+  RpcError,
+  StatusCode,
+  type StatusResponse,
+} from '@understudy/protocol';
+import type { ClientError } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
+import { otherCluster } from '../contracts/cluster-change.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
 import { inBackground } from '../runtime/timers.js';
 import type { Endpoint } from './endpoint.js';
+import { hedged } from './hedge.js';
 import type { Platform } from './platform.js';
 import { CHECK_INTERVAL_MS, Silence } from './silence.js';
 import type { SocketEnd } from './socket.js';
@@ -45,8 +57,16 @@ export interface CloseReason {
 
 export type ConnectionOptions = TransportOptions & Pick<ResolvedClientOptions, 'keepAliveMs' | 'transport'>;
 
+/** A login is slow anyway, so it is repeated later than other requests. */
+const REPEAT_MS = 500;
+
+let attempts = 0;
+
 export class Connection {
   readonly endpoint: Endpoint;
+  /** Several members have answered on it, as behind a proxy that chooses one for each call. */
+  spreadsCalls = false;
+  private readonly attempt = ++attempts;
   private readonly deps: ConnectionDeps;
   private readonly options: ConnectionOptions;
   private readonly silenceTimer: NodeJS.Timeout;
@@ -72,6 +92,11 @@ export class Connection {
 
   get session(): Session {
     return this.transport.session;
+  }
+
+  /** Only then can a proxy pass each call to another server. */
+  get isGrpc(): boolean {
+    return !(this.transport instanceof WebSocketTransport);
   }
 
   /** Calls can be issued. */
@@ -101,18 +126,52 @@ export class Connection {
     return this.server?.etcd;
   }
 
-  /** A call of the client itself, which bypasses all queues. */
+  /** See `Session.call`. */
+  call(
+    method: MethodDescriptor<Uint8Array, object, 'unary'>,
+    payload: Uint8Array,
+    sink: ResponseSink,
+    metadata: CallMetadata,
+  ): number {
+    const id = this.session.call(method, payload, sink, metadata);
+    if (id !== 0) this.transport.accepted?.(payload.length);
+    return id;
+  }
+
+  /** A call of the client itself, which bypasses all queues. It must be harmless to send it several times. */
   ask<I extends object, O extends object>(
     method: MethodDescriptor<I, O, 'unary'>,
     request: I,
     timeoutMs: number,
   ): Promise<O> {
-    return this.session.unary(method, request, within(timeoutMs));
+    if (!this.isGrpc) return this.session.unary(method, request, within(timeoutMs));
+    const mayRepeat = async (): Promise<boolean> => {
+      if (!this.spreadsCalls) await this.status().catch(() => {});
+      return this.spreadsCalls;
+    };
+    const options = { signal: AbortSignal.timeout(timeoutMs), stepMs: REPEAT_MS, mayRepeat };
+    return hedged((signal) => this.session.unary(method, request, { timeoutMs, signal }), options);
   }
 
-  /** The member's role, term, revision and leader. @throws RpcError */
-  status(): Promise<StatusResponse> {
-    return this.transport.status(this.options.dialTimeoutMs);
+  /** The member's role, term, revision and leader. @throws RpcError, or the error of `verify` */
+  async status(): Promise<StatusResponse> {
+    const status = await this.transport.status(this.options.dialTimeoutMs);
+    const change = status.header && this.verify(status.header);
+    if (change !== undefined) throw change;
+    return status;
+  }
+
+  /**
+   * Reads who has answered. If that is another cluster than at first, this returns the error and closes the connection, so
+   * that the next one is checked. etcd's proxy leaves the ids out of its own answers.
+   */
+  verify({ clusterId, memberId }: ResponseHeader): ClientError | undefined {
+    if (!this.isGrpc || clusterId === 0) return undefined;
+    if (memberId !== this.memberId) this.spreadsCalls = true;
+    if (clusterId === this.clusterId || this.clusterId === 0) return undefined;
+    const error = otherCluster(this.endpoint.name, this.clusterId, clusterId);
+    this.closed({ error });
+    return error;
   }
 
   /** Closes at once; calls in flight fail. */
@@ -142,10 +201,11 @@ export class Connection {
         else this.closed(end);
       },
     };
+    const deps = { endpoint, tls, events, attempt: this.attempt };
     const transport: Transport =
       isGrpc && platform.openGrpc !== undefined
-        ? platform.openGrpc({ endpoint, tls, events, webSocketError }, this.options)
-        : new WebSocketTransport(platform.openSocket, { endpoint, tls, events }, this.options);
+        ? platform.openGrpc({ ...deps, webSocketError }, this.options)
+        : new WebSocketTransport(platform.openSocket, deps, this.options);
     return transport;
   }
 

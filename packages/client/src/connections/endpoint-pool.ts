@@ -1,5 +1,6 @@
 // The endpoints of one client: their connections, their roles, and which one leads. The pool dials and backs off,
 // leaves out endpoints that do not vote, and notifies its owner when waiting calls can be sent.
+
 import {
   AuthService,
   etcdErrorName,
@@ -25,6 +26,7 @@ import { LeaderTracker } from './leader-tracker.js';
 import { MemberSearch } from './member-search.js';
 import type { Platform } from './platform.js';
 import { type ListedReader, Readers } from './readers.js';
+import { SideConnections } from './side-connections.js';
 
 export interface EndpointPoolDeps {
   readonly endpoints: readonly Endpoint[];
@@ -64,6 +66,7 @@ export class EndpointPool {
   readonly tracker: LeaderTracker;
   readonly readers: Readers;
   readonly search: MemberSearch;
+  readonly side: SideConnections;
   /** The kind of server that the latest connection to the client's cluster reached. */
   serverKind: 'understudy' | 'etcd' | undefined = undefined;
   private readonly deps: EndpointPoolDeps;
@@ -107,6 +110,7 @@ export class EndpointPool {
         deps.onChange();
       },
     });
+    this.side = new SideConnections(deps, options);
     // Clients that start at the same time begin with different endpoints.
     this.turn = Math.floor(deps.random() * this.states.length);
   }
@@ -124,6 +128,11 @@ export class EndpointPool {
     return this.configured.some(({ endpoint }) => endpoint.secure);
   }
 
+  /** True if an endpoint is known to choose a member for each call. */
+  get spreadsCalls(): boolean {
+    return this.states.some(({ connection }) => connection?.spreadsCalls);
+  }
+
   /** Why no endpoint accepts calls, or why this one does not, as far as it is known. */
   whyNot(name: string | undefined): Error | undefined {
     if (name !== undefined) return this.named(name).lastError;
@@ -134,17 +143,17 @@ export class EndpointPool {
   }
 
   /**
-   * An endpoint with an open connection and room for a call. If there is none, undefined: the pool dials if that helps,
-   * and calls `onChange` later.
+   * An endpoint with an open connection. If there is none, undefined: the pool dials if that helps, and
+   * calls `onChange` later.
    */
   route(preferLeader: boolean, avoid: EndpointState | undefined): EndpointState | undefined {
     const { leader } = this.tracker;
-    if (preferLeader && leader !== undefined && leader !== avoid) return withRoom(leader);
+    if (preferLeader && leader !== undefined && leader !== avoid) return leader;
     const nowMs = performance.now();
     const avoidIndex = avoid !== undefined && this.states[avoid.index] === avoid ? avoid.index : -1;
     const pick = pickEndpoint(this.states, { preferLeader, avoid: avoidIndex, turn: this.turn, nowMs });
     if (!preferLeader) this.turn += 1;
-    if (pick.action === 'send') return withRoom(this.states[pick.index] as EndpointState);
+    if (pick.action === 'send') return this.states[pick.index];
     // Learners get no calls, so no refusal would start the search.
     if (this.states.some(({ open, role }) => open && role === 'learner')) this.search.start();
     if (pick.action === 'dial') {
@@ -157,16 +166,19 @@ export class EndpointPool {
     return undefined;
   }
 
-  /** A connected endpoint that does not vote, in turn, with room for a read of this kind. */
+  /** A connected endpoint that does not vote, in turn, for a read of this kind. */
   routeToReader(kind: ReadKind, turn = this.readers.nextTurn(kind)): EndpointState | undefined {
-    const state = this.readers.pick(kind, turn);
-    return state && withRoom(state);
+    return this.readers.pick(kind, turn);
+  }
+
+  voterWithRoom(): EndpointState | undefined {
+    return this.states.find((state) => state.open && takesTraffic(state.role) && state.hasRoom);
   }
 
   /** Like `route`, for a call that names its endpoint, whatever its role. */
   routeTo(name: string): EndpointState | undefined {
     const state = this.named(name);
-    if (state.open) return withRoom(state);
+    if (state.open) return state;
     const nowMs = performance.now();
     if (!state.dialling) {
       if (state.retryAtMs <= nowMs) this.dial(state);
@@ -223,7 +235,7 @@ export class EndpointPool {
     this.dialIdle();
   }
 
-  private stateAt({ url }: Endpoint): EndpointState | undefined {
+  stateAt({ url }: Endpoint): EndpointState | undefined {
     return this.states.find(({ endpoint }) => endpoint.url === url);
   }
 
@@ -261,11 +273,13 @@ export class EndpointPool {
     return classifyWithToken(status, auth !== undefined && refusals < length + EXTRA_TOKEN_RENEWALS);
   }
 
-  /** Reads the header of an answer. */
-  observe(header: ResponseHeader): void {
-    if (header.clusterId !== this.identity.id) return;
-    this.identity.observe(header);
+  /** Reads the header of an answer. If this returns an error, the answer is from another cluster and must not be used. */
+  observe(header: ResponseHeader, connection: Connection): ClientError | undefined {
+    const change = connection.verify(header);
+    if (change !== undefined || header.clusterId !== this.identity.id || header.clusterId === 0) return change;
+    this.identity.observe(header, connection);
     this.tracker.observe(header);
+    return undefined;
   }
 
   /** Updates what is known of a member or of the leader after a failure. */
@@ -328,6 +342,7 @@ export class EndpointPool {
     this.tracker.close();
     this.readers.close();
     this.search.close();
+    this.side.close();
     for (const state of [...this.states, ...this.extras.values()]) {
       state.cancelTimer();
       state.connection?.close('the client was closed');
@@ -377,6 +392,7 @@ export class EndpointPool {
       const mismatch = this.checkCluster(state, connection);
       const token = auth === undefined ? this.deps.token : await this.logIn(state, connection, auth);
       if (token !== undefined) connection.session.setToken(token);
+      if (state.connection === connection) state.token = token;
       if (mismatch === undefined && state.index !== -1) await this.identity.checkRevision(connection);
       if (mismatch === undefined && (followLeader || excludeLearners)) {
         const status = await connection.status();
@@ -539,8 +555,4 @@ export class EndpointPool {
       Math.max(1, Math.ceil(atMs - nowMs)),
     );
   }
-}
-
-function withRoom(state: EndpointState): EndpointState | undefined {
-  return state.connection?.hasRoom === true ? state : undefined;
 }

@@ -20,6 +20,8 @@ export class EndpointState implements Candidate {
   memberId = 0;
   /** The user of the last login. */
   user = '';
+  /** The token that `connection` sends. */
+  token: string | undefined = undefined;
   /** The connection, open or being dialled. */
   connection: Connection | undefined = undefined;
   /** `connection` is open, has its token, and the role is known. */
@@ -42,6 +44,11 @@ export class EndpointState implements Candidate {
   constructor(endpoint: Endpoint, index: number) {
     this.endpoint = endpoint;
     this.index = index;
+  }
+
+  /** See `Connection.hasRoom`. */
+  get hasRoom(): boolean {
+    return this.connection?.hasRoom === true;
   }
 
   /** Takes a new connection, which is not in use yet. */

@@ -10,8 +10,6 @@ export interface Socket {
   readonly bytesRead: number | undefined;
   /** Calls back when the frame was sent, or never will be. */
   send(frame: Uint8Array, sent: () => void): void;
-  pauseReading(): void;
-  resumeReading(): void;
   /** Closes at once, without a closing handshake. */
   terminate(): void;
 }
@@ -38,6 +36,8 @@ export interface SocketDeps {
   readonly protocol: string;
   readonly tls: TlsOptions | undefined;
   readonly events: SocketEvents;
+  /** Rises with each connection. The transports that one connection tries share it, and so dial the same address. */
+  readonly attempt?: number | undefined;
 }
 
 export interface SocketOptions {

@@ -23,6 +23,8 @@ export interface Transport {
   /** The server accepts one more call, and the socket more bytes. */
   readonly hasRoom: boolean;
   readonly signs: Signs;
+  /** Called for each request that the session has accepted, if the transport has to count them. */
+  accepted?(bytes: number): void;
   /** The member's role, term, revision and leader. It needs no permission. */
   status(timeoutMs: number): Promise<StatusResponse>;
   /** Makes the server send something. */
@@ -50,6 +52,8 @@ export interface Session extends Pick<ClientSession, 'unary' | 'cancel' | 'setTo
 
 export interface Stream<I extends object> extends Pick<ClientStream, 'halfClose' | 'cancel' | 'consume'> {
   send(message: I): void;
+  /** Counts incomplete messages too. Only a gRPC stream has it, which may hang while its connection works. */
+  bytesRead?(): number;
 }
 
 /** The server at the other end. */
@@ -62,8 +66,11 @@ export interface Server extends Pick<ResponseHeader, 'clusterId' | 'memberId'> {
 export interface EtcdMember {
   /** This release may report progress ahead of events, and drop a delete at the compacted revision. */
   readonly hasWatchBugs: boolean;
-  /** Waits until a quorum has confirmed the member's leader, and the member has caught up. Resolves with the failure. */
-  confirmLeader(signal: AbortSignal): Promise<RpcError | undefined>;
+  /**
+   * Waits until a quorum has confirmed the member's leader, and the member has caught up. Resolves with the failure, or
+   * with the header of the answer. That has no revision if the user may not read all keys.
+   */
+  confirmLeader(signal: AbortSignal): Promise<ResponseHeader | RpcError>;
   /** Holds new calls back until the leader is confirmed: etcd loses a write that it forwards to a dead leader. */
   doubtLeader(): void;
 }
@@ -72,6 +79,8 @@ export interface TransportDeps {
   readonly endpoint: Endpoint;
   readonly tls: TlsOptions | undefined;
   readonly events: TransportEvents;
+  /** See `SocketDeps.attempt`. */
+  readonly attempt?: number | undefined;
 }
 
 export interface TransportEvents {
@@ -88,6 +97,11 @@ export type TransportOptions = Pick<
   ResolvedClientOptions,
   'dialTimeoutMs' | 'maxFrameBytes' | 'maxBufferedBytes' | 'streamWindowBytes'
 >;
+
+/** Calls leave an eighth of the server's limit to streams, pings, logins and status requests. */
+export function shareOfCalls(limit: number): number {
+  return Math.ceil((limit * 7) / 8);
+}
 
 /** A timeout that both the server and the session enforce. */
 export function within(timeoutMs: number): { readonly timeoutMs: number; readonly signal: AbortSignal } {

@@ -4,7 +4,7 @@ import { afterTurn } from '../runtime/timers.js';
 import type { Platform } from './platform.js';
 import type { Signs } from './silence.js';
 import type { Socket } from './socket.js';
-import { type Transport, type TransportDeps, type TransportOptions, within } from './transport.js';
+import { shareOfCalls, type Transport, type TransportDeps, type TransportOptions, within } from './transport.js';
 
 // How many calls a session may have until the server has announced its limit.
 const CALLS_BEFORE_HELLO = 128;
@@ -17,10 +17,12 @@ export class WebSocketTransport implements Transport {
   // counted in whole messages
   private bytesReceived = 0;
   private bytesSent = 0;
+  // of the requests that the session holds until the end of the turn
+  private unflushedBytes = 0;
   private heldFlush: (() => void) | undefined = undefined;
 
   constructor(openSocket: Platform['openSocket'], deps: TransportDeps, options: TransportOptions) {
-    const { endpoint, tls, events } = deps;
+    const { endpoint, tls, events, attempt } = deps;
     this.deps = deps;
     this.maxBufferedBytes = options.maxBufferedBytes;
     this.socket = openSocket(
@@ -28,6 +30,7 @@ export class WebSocketTransport implements Transport {
         endpoint,
         protocol: SUBPROTOCOL,
         tls,
+        attempt,
         events: { opened: () => this.heldFlush?.(), message: (frame) => this.received(frame), closed: events.closed },
       },
       options,
@@ -37,13 +40,12 @@ export class WebSocketTransport implements Transport {
         transport: {
           send: (frame) => {
             this.bytesSent += frame.length;
+            this.unflushedBytes = 0;
             this.socket.send(frame, this.sent);
           },
           schedule: (flush) => this.schedule(flush),
           fail: (error) => events.closed({ error }),
           bufferedBytes: () => this.socket.bufferedBytes,
-          pauseReading: () => this.socket.pauseReading(),
-          resumeReading: () => this.socket.resumeReading(),
         },
         events: { goaway: () => events.goaway('the server is stopping') },
       },
@@ -61,7 +63,8 @@ export class WebSocketTransport implements Transport {
 
   get hasRoom(): boolean {
     const limit = this.session.serverHello?.maxCalls ?? CALLS_BEFORE_HELLO;
-    return this.session.outstanding < limit && this.socket.bufferedBytes <= this.maxBufferedBytes;
+    const unsentBytes = this.socket.bufferedBytes + this.unflushedBytes;
+    return this.session.pendingCalls < shareOfCalls(limit) && unsentBytes <= this.maxBufferedBytes;
   }
 
   get signs(): Signs {
@@ -73,6 +76,10 @@ export class WebSocketTransport implements Transport {
       // A socket that only counts whole messages looks silent while a long one arrives.
       waiting: this.session.serverHello === undefined || (bytesRead !== undefined && this.session.pendingCalls > 0),
     };
+  }
+
+  accepted(bytes: number): void {
+    this.unflushedBytes += bytes;
   }
 
   status(timeoutMs: number): Promise<StatusResponse> {

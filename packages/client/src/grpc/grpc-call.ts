@@ -25,6 +25,7 @@ export class GrpcCall {
   // the last headers or trailers, which have the status
   private fields: IncomingHttpHeaders | undefined = undefined;
   private unreadMessages = 0;
+  bytesRead = 0;
   isOver = false;
 
   constructor(owner: CallOwner, id: number, path: string, sink: StreamSink, requestBytes: number | undefined) {
@@ -86,6 +87,7 @@ export class GrpcCall {
   }
 
   private onData(chunk: Buffer): void {
+    this.bytesRead += chunk.length;
     this.owner.received(chunk.length);
     if (this.isOver) return;
     try {

@@ -55,6 +55,10 @@ export function httpError(path: string, status: number): RpcError {
   return unavailable(text, 'unknown');
 }
 
+export function mayBeFromProxy({ code, text }: RpcError): boolean {
+  return code === UNAVAILABLE && etcdErrorName(text) === undefined;
+}
+
 export function unavailable(text: string, outcome: Outcome, cause?: unknown): RpcError {
   return new RpcError(UNAVAILABLE, text, { retryable: true, outcome, cause });
 }

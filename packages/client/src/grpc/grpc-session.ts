@@ -122,6 +122,7 @@ export class GrpcSession implements Session, CallOwner {
       halfClose: () => call.halfClose(),
       cancel: () => call.cancel(),
       consume: () => call.consume(),
+      bytesRead: () => call.bytesRead,
     };
   }
 

@@ -1,12 +1,15 @@
 // gRPC on `node:http2`: the life of one connection, from the dial to its end.
+
 import { type ClientHttp2Session, connect } from 'node:http2';
-import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { etcdErrorName, HealthService, type RpcError, StatusCode, type StatusResponse } from '@understudy/protocol';
+import { HealthService, type RpcError, type StatusResponse } from '@understudy/protocol';
+import { hedged } from '../connections/hedge.js';
 import type { GrpcDeps } from '../connections/platform.js';
 import type { Signs } from '../connections/silence.js';
-import { type Transport, type TransportOptions, within } from '../connections/transport.js';
+import { shareOfCalls, type Transport, type TransportOptions, within } from '../connections/transport.js';
 import { TRUST } from '../contracts/tls-options.js';
+import { mayBeFromProxy } from './grpc-errors.js';
 import { GrpcSession } from './grpc-session.js';
 import { identifyServer, memberStatus } from './identify-server.js';
 
@@ -17,8 +20,6 @@ const CONNECTION_WINDOW_BYTES = 1024 * MIB;
 /** Node's own limit would refuse answers. The client limits its memory itself. */
 const MAX_SESSION_MEGABYTES = 1_000_000;
 const MAX_CALLS = 1024;
-/** This part of the server's limit is left for pings, logins and status requests. */
-const RESERVED_STREAMS = 1 / 8;
 /** A connection has only 2^30 stream ids, so it is replaced before they run out. */
 const MAX_CALLS_EVER = 1_000_000_000;
 
@@ -31,14 +32,15 @@ export class GrpcTransport implements Transport {
   private readonly dialTimer: NodeJS.Timeout;
   private maxCalls = MAX_CALLS;
   private hasOpened = false;
-  private isPinging = false;
+  // the copies of the ping in flight
+  private pings = 0;
 
-  constructor(deps: GrpcDeps, options: TransportOptions) {
+  constructor(lookup: LookupFunction, deps: GrpcDeps, options: TransportOptions) {
     const { endpoint, events } = deps;
     const url = new URL(endpoint.socketPath === undefined ? endpoint.url : 'ws://localhost');
     this.deps = deps;
     this.maxBufferedBytes = options.maxBufferedBytes;
-    this.socket = dial(url, deps).on('error', (error) => this.fail(error));
+    this.socket = dial(url, lookup, deps).on('error', (error) => this.fail(error));
     this.http2 = connect(`${endpoint.secure ? 'https' : 'http'}://${url.host}`, {
       createConnection: () => this.socket,
       maxSessionMemory: MAX_SESSION_MEGABYTES,
@@ -49,7 +51,7 @@ export class GrpcTransport implements Transport {
     this.http2.on('connect', () => void this.open());
     this.http2.on('goaway', () => this.hasOpened && events.goaway('the server or a proxy is closing the connection'));
     this.http2.on('remoteSettings', ({ maxConcurrentStreams = MAX_CALLS }) => {
-      this.maxCalls = Math.min(MAX_CALLS, Math.ceil(maxConcurrentStreams * (1 - RESERVED_STREAMS)));
+      this.maxCalls = Math.min(MAX_CALLS, shareOfCalls(maxConcurrentStreams));
     });
     this.session = new GrpcSession(
       { http2: this.http2, basePath: url.pathname.replace(/\/$/, ''), onEnded: (error) => this.callEnded(error) },
@@ -69,7 +71,7 @@ export class GrpcTransport implements Transport {
   get signs(): Signs {
     const { bytesRead, bytesSent, pendingCalls, acceptsCalls } = this.session;
     // A connection that is closing cannot be pinged, so its last calls get the longer time of an idle one.
-    return { bytesRead, bytesSent, pendingCalls, waiting: acceptsCalls && pendingCalls > Number(this.isPinging) };
+    return { bytesRead, bytesSent, pendingCalls, waiting: acceptsCalls && pendingCalls > this.pings };
   }
 
   status(timeoutMs: number): Promise<StatusResponse> {
@@ -78,12 +80,15 @@ export class GrpcTransport implements Transport {
 
   /** This is a call, since etcd disconnects a client that sends HTTP/2 pings often, and a proxy answers those itself. */
   async ping(): Promise<void> {
-    if (this.isPinging || !this.session.acceptsCalls) return;
-    this.isPinging = true;
-    await this.session.unary(HealthService.methods.check, { service: '' }).catch((error: RpcError) => {
+    if (this.pings > 0 || !this.session.acceptsCalls) return;
+    const check = (signal: AbortSignal) => {
+      this.pings += 1;
+      return this.session.unary(HealthService.methods.check, { service: '' }, { signal });
+    };
+    await hedged(check).catch((error: RpcError) => {
       if (mayBeFromProxy(error)) this.retire(error.text);
     });
-    this.isPinging = false;
+    this.pings = 0;
   }
 
   close(cause: Error): void {
@@ -137,14 +142,17 @@ export class GrpcTransport implements Transport {
   }
 }
 
-function mayBeFromProxy({ code, text }: RpcError): boolean {
-  return code === StatusCode.UNAVAILABLE && etcdErrorName(text) === undefined;
-}
-
-function dial(url: URL, { endpoint: { socketPath, secure }, tls }: GrpcDeps): Socket {
+function dial(url: URL, lookup: LookupFunction, { endpoint: { socketPath, secure }, tls }: GrpcDeps): Socket {
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const address =
     socketPath === undefined ? { host, port: Number(url.port || (secure ? 443 : 80)) } : { path: socketPath };
-  if (!secure) return connectTcp(address);
-  return connectTls({ ...TRUST, servername: isIP(host) === 0 ? host : '', ...tls, ...address, ALPNProtocols: ['h2'] });
+  if (!secure) return connectTcp({ lookup, ...address });
+  return connectTls({
+    ...TRUST,
+    lookup,
+    servername: isIP(host) === 0 ? host : '',
+    ...tls,
+    ...address,
+    ALPNProtocols: ['h2'],
+  });
 }

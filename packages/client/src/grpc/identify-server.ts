@@ -1,20 +1,25 @@
 // Finds out by ordinary calls what Understudy's own protocol says in its greeting: which server is at the other end.
+
 import {
   type CallOptions,
+  ClusterService,
   etcdErrorName,
   KVService,
   LadderService,
   MaintenanceService,
+  type MethodDescriptor,
   RangeRequest,
+  ResponseHeader,
   type RpcError,
   StatusCode,
   StatusResponse,
   WatchCreateRequest,
   WatchService,
 } from '@understudy/protocol';
+import { hedged } from '../connections/hedge.js';
 import type { EtcdMember, Server } from '../connections/transport.js';
 import { headerOf } from '../kv/kv-results.js';
-import { unavailable } from './grpc-errors.js';
+import { mayBeFromProxy, unavailable } from './grpc-errors.js';
 import type { GrpcSession } from './grpc-session.js';
 
 const ANY_KEY = Uint8Array.of(0);
@@ -38,9 +43,9 @@ const REFUSED_USER: ReadonlySet<string | undefined> = new Set([
 export async function identifyServer(session: GrpcSession): Promise<Server> {
   const [status, isEtcd] = await Promise.all([
     memberStatus(session, {}),
-    session.unary(LadderService.methods.memberView, {}).then(
+    ask(session, LadderService.methods.memberView, {}, {}).then(
       () => false,
-      ({ code }: RpcError) => code === StatusCode.UNIMPLEMENTED,
+      (error: RpcError) => (mayBeFromProxy(error) ? Promise.reject(error) : error.code === StatusCode.UNIMPLEMENTED),
     ),
   ]);
   const { clusterId, memberId } = headerOf(status);
@@ -54,11 +59,11 @@ export async function identifyServer(session: GrpcSession): Promise<Server> {
  */
 export async function memberStatus(session: GrpcSession, options: CallOptions): Promise<StatusResponse> {
   const fromWatch = async (requireLeader: boolean): Promise<StatusResponse> => {
-    const header = headerOf(await session.unary(WatchService.methods.watch, WATCH, { ...options, requireLeader }));
+    const header = headerOf(await ask(session, WatchService.methods.watch, WATCH, { ...options, requireLeader }));
     return StatusResponse.create({ header, raftTerm: header.raftTerm, leader: requireLeader ? UNNAMED_LEADER : 0 });
   };
   try {
-    return await session.unary(MaintenanceService.methods.status, {}, options);
+    return await ask(session, MaintenanceService.methods.status, {}, options);
   } catch (error) {
     if (!isRefusedUser(error as RpcError)) throw error;
     return await fromWatch(true).catch(() => fromWatch(false));
@@ -67,17 +72,34 @@ export async function memberStatus(session: GrpcSession, options: CallOptions): 
 
 function etcdMember(session: GrpcSession, version: string): EtcdMember {
   const [, minor = '', patch] = /^(\d+\.\d+)\.(\d+)/.exec(version) ?? [];
-  const confirmLeader: EtcdMember['confirmLeader'] = (signal) =>
-    session.unary(KVService.methods.range, LINEARIZABLE_READ, { signal, requireLeader: true }).then(
-      () => undefined,
-      // etcd checks the user only after the quorum has answered.
-      (error: RpcError) => (isRefusedUser(error) ? undefined : unavailable(error.message, 'not-applied', error)),
-    );
+  const confirmLeader: EtcdMember['confirmLeader'] = async (signal) => {
+    const options = { signal, requireLeader: true };
+    const listMembers = () => session.unary(ClusterService.methods.memberList, { linearizable: true }, options);
+    try {
+      // etcd checks the user only after the quorum has answered. A refusal has no header, so the member list gives the term.
+      const read = session.unary(KVService.methods.range, LINEARIZABLE_READ, options);
+      return headerOf(
+        await read.catch((error: RpcError) => (isRefusedUser(error) ? listMembers() : Promise.reject(error))),
+      );
+    } catch (error) {
+      if (isRefusedUser(error as RpcError)) return ResponseHeader.create({});
+      return unavailable((error as RpcError).message, 'not-applied', error);
+    }
+  };
   return {
     hasWatchBugs: Number(patch) < (WATCHES_FIXED_IN[minor] ?? 0),
     confirmLeader,
-    doubtLeader: () => session.holdUntil(confirmLeader(AbortSignal.timeout(MAX_HOLD_MS))),
+    doubtLeader: () => session.holdUntil(hedged(confirmLeader, { signal: AbortSignal.timeout(MAX_HOLD_MS) })),
   };
+}
+
+function ask<I extends object, O extends object>(
+  session: GrpcSession,
+  method: MethodDescriptor<I, O>,
+  request: I,
+  options: CallOptions,
+): Promise<O> {
+  return hedged((signal) => session.unary(method, request, { ...options, signal }), options);
 }
 
 function isRefusedUser({ text }: RpcError): boolean {

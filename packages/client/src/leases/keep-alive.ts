@@ -1,8 +1,9 @@
 // One renewal of a lease. The protocol has a stream for it; opening one for each renewal needs no state when the
 // endpoint changes. A renewal can be repeated without harm, so every temporary failure is retried. If a member does not
 // answer within a part of the time, another one is asked too: the first may be slow, or frozen with its connections
-// open.
+// open. A renewal never waits in the queue of calls, and a late one passes those in flight on a second connection.
 import {
+  etcdErrors,
   type LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
   LeaseService,
@@ -47,16 +48,24 @@ interface Failure {
 
 /** Another member is asked too if none has answered within this part of the time. */
 const PATIENCE = 1 / 4;
+/** Behind a proxy, any request may reach a member that hangs, so many attempts must fit into a lease's time. */
+const PROXY_PATIENCE_MS = 250;
+/** The renewals of a process make at most one such early attempt in this time, so that many leases flood no proxy. */
+const PROXY_SPACING_MS = 10;
+
+let renewalsInProgress = 0;
 
 /** @throws ClientError */
 export async function renewOnce(deps: KeepAliveDeps, id: bigint, options: CallOptions): Promise<Renewal> {
   const timeoutMs = options.timeoutMs ?? deps.options.timeoutMs;
   const limit = limitTime(timeoutMs, options.signal);
   const attempts = new Attempts(deps, id, options.endpoint, limit.signal);
+  renewalsInProgress += 1;
   try {
     const renewal = await renewBy(attempts, timeoutMs * PATIENCE, deps, limit.signal);
     if (renewal !== undefined) return renewal;
   } finally {
+    renewalsInProgress -= 1;
     attempts.end();
     limit.end();
   }
@@ -73,9 +82,12 @@ async function renewBy(
   const backoff = { baseMs: options.backoffBaseMs, maxMs: options.backoffMaxMs };
   let refusedTokens = 0;
   let doubted = false;
+  let isLate = false;
   for (let failures = 0; !signal.aborted; ) {
-    attempts.begin();
-    const result = await attempts.next(patienceMs);
+    attempts.begin(isLate);
+    const soonMs = Math.max(PROXY_PATIENCE_MS, PROXY_SPACING_MS * renewalsInProgress);
+    const result = await attempts.next(pool.spreadsCalls ? Math.min(soonMs, patienceMs) : patienceMs);
+    isLate = result === undefined;
     if (result === undefined) {
       // A member without a leader holds a renewal for longer than a short lease can wait.
       if (!signal.aborted) pool.search.start();
@@ -123,30 +135,56 @@ class Attempts {
     this.running = linkSignals(signal);
   }
 
-  begin(): void {
+  /** `isLate`: the attempt before this one has no answer yet. */
+  begin(isLate: boolean): void {
     const { ended } = this;
     const settle = (result: Renewal | Failure | ClientError): void => {
       ended.push(result);
       if (ended === this.ended) this.wake();
     };
-    this.ask().then(settle, settle);
+    this.ask(isLate).then(settle, settle);
   }
 
-  private async ask(): Promise<Renewal | Failure> {
-    const { deps, id, running } = this;
+  private async ask(isLate: boolean): Promise<Renewal | Failure> {
+    const { deps, running } = this;
     const state = await deps.dispatcher.connection({ pinned: this.pinned, avoid: this.last.state }, running.signal);
     this.last = { state, error: undefined };
     const sentAtMs = performance.now();
     const { connection } = state;
-    // A deposed leader of etcd may still renew. After this check, any successor starts the lease's time after `sentAtMs`.
-    const refusal = connection?.etcd && (await connection.etcd.confirmLeader(running.signal));
-    const answer = refusal ?? (await ask(connection, id, running.signal));
+    const usual = this.renewOn(connection);
+    const beside = isLate && connection ? this.renewBeside(state, connection.clusterId) : usual;
+    const answer = await Promise.race([usual, beside.then((found) => found ?? usual)]);
     if (answer === undefined || answer instanceof RpcError) {
       this.last = { state, error: answer };
       return this.last;
     }
-    deps.pool.observe(headerOf(answer));
     return { answer, sentAtMs, state };
+  }
+
+  /** Undefined for any failure: a balancer may have chosen another member, so that says nothing about the endpoint. */
+  private renewBeside(state: EndpointState, clusterId: number): Promise<LeaseKeepAliveResponse | undefined> {
+    const { token = '' } = state;
+    return this.deps.pool.side.use(state.endpoint, async (connection) => {
+      if (connection.clusterId !== clusterId) return undefined;
+      connection.session.setToken(token);
+      const answer = await this.renewOn(connection);
+      return answer instanceof RpcError ? undefined : answer;
+    });
+  }
+
+  private async renewOn(connection: Connection | undefined): Promise<LeaseKeepAliveResponse | RpcError | undefined> {
+    if (connection === undefined) return closedEarly();
+    const { signal } = this.running;
+    // A deposed leader of etcd may still renew. Any leader after the confirmed term starts the lease's time anew.
+    const confirmed = await connection.etcd?.confirmLeader(signal);
+    if (confirmed instanceof RpcError) return confirmed;
+    if (confirmed && this.deps.pool.observe(confirmed, connection)) return closedEarly();
+    const answer = await ask(connection, this.id, signal);
+    if (answer === undefined || answer instanceof RpcError) return answer;
+    const header = headerOf(answer);
+    if (this.deps.pool.observe(header, connection)) return closedEarly();
+    const isDeposed = header.raftTerm !== 0 && header.raftTerm < (confirmed?.raftTerm ?? 0);
+    return isDeposed ? RpcError.from(etcdErrors.leaderChanged) : answer;
   }
 
   /** The next result; undefined if none comes within this time. @throws ClientError if no attempt can be made */
@@ -184,13 +222,13 @@ function gaveUp({ state, error }: Failure, timeoutMs: number, signal: AbortSigna
 
 // The first answer of a stream, or why there is none; undefined if the signal came first.
 function ask(
-  connection: Connection | undefined,
+  connection: Connection,
   id: bigint,
   signal: AbortSignal,
 ): Promise<LeaseKeepAliveResponse | RpcError | undefined> {
   return new Promise((resolve) => {
-    if (signal.aborted || connection === undefined) {
-      resolve(signal.aborted ? undefined : closedEarly());
+    if (signal.aborted) {
+      resolve(undefined);
       return;
     }
     const done = (result: LeaseKeepAliveResponse | RpcError | undefined): void => {

@@ -1,14 +1,16 @@
 // The client in Node.
+
 import { createHash } from 'node:crypto';
 import { ClientBase, type ClientDeps } from '../client/client-base.js';
 import type { Platform } from '../connections/platform.js';
 import type { ClientOptions } from '../contracts/client-options.js';
 import { GrpcTransport } from '../grpc/grpc-transport.js';
+import { rotatingLookup } from './rotating-lookup.js';
 import { openSocket } from './socket.js';
 
 const NODE: Platform = {
   openSocket,
-  openGrpc: (deps, options) => new GrpcTransport(deps, options),
+  openGrpc: (deps, options) => new GrpcTransport(rotatingLookup(deps.endpoint, deps.attempt), deps, options),
   sha256: () => createHash('sha256'),
   hasUnixSockets: true,
 };

@@ -43,6 +43,9 @@ export async function explainFailure(
   const { name, secure } = endpoint;
   const because = (text: string): Error => new Error(text, { cause: error });
   const noWebSocket = (text: string): Error => new NoWebSocket(`${text} ${PROXY}`, { cause: error });
+  // The error for a name with several addresses has no text of its own.
+  const { errors } = error as Partial<AggregateError>;
+  if (errors !== undefined) return because(errors.map(({ message }) => message).join('; '));
   // Bun does not pass on the answer to a handshake.
   if (/Expected 101/.test(error.message)) return noWebSocket(`${name} refused the handshake;`);
   if (/handshake has timed out/.test(error.message)) return because(`${name} has not answered the handshake in time`);

@@ -1,21 +1,23 @@
 // A WebSocket of the package `ws`.
+import type { ClientRequestArgs } from 'node:http';
 import { connect, type Socket as TcpSocket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { type ClientOptions, WebSocket } from 'ws';
 import type { Socket, SocketDeps, SocketOptions } from '../connections/socket.js';
 import { TRUST } from '../contracts/tls-options.js';
 import { explainFailure, explainRefusal, NoWebSocket } from './failed-handshake.js';
+import { rotatingLookup } from './rotating-lookup.js';
 
 const SEND_OPTIONS = { binary: true, compress: false };
 const TEMPORARY_REDIRECT = 307;
 
-export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, options: SocketOptions): Socket {
+export function openSocket({ endpoint, protocol, tls, events, attempt }: SocketDeps, options: SocketOptions): Socket {
   const { socketPath, secure } = endpoint;
   const tlsOptions = secure ? { ...TRUST, ...tls } : undefined;
   const hasCertificate = tlsOptions?.cert !== undefined;
-  const dial: ClientOptions =
+  const dial: ClientOptions | ClientRequestArgs =
     socketPath === undefined
-      ? { ...tlsOptions }
+      ? { lookup: rotatingLookup(endpoint, attempt), ...tlsOptions }
       : { createConnection: () => connectToSocket(socketPath, tlsOptions, options.dialTimeoutMs) };
   const socket = new WebSocket(socketPath === undefined ? endpoint.url : 'ws://localhost/', protocol, {
     perMessageDeflate: false,
@@ -63,8 +65,6 @@ export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, opti
       return tcp?.bytesRead;
     },
     send: (frame, sent) => socket.send(frame, SEND_OPTIONS, sent),
-    pauseReading: () => socket.pause(),
-    resumeReading: () => socket.resume(),
     terminate() {
       ended.abort();
       socket.terminate();

@@ -27,7 +27,10 @@ export interface WatchStreamDeps {
   readonly dispatcher: Dispatcher;
   readonly pool: EndpointPool;
   readonly random: () => number;
-  readonly options: Pick<ResolvedClientOptions, 'backoffBaseMs' | 'backoffMaxMs' | 'streamWindowBytes' | 'timeoutMs'>;
+  readonly options: Pick<
+    ResolvedClientOptions,
+    'backoffBaseMs' | 'backoffMaxMs' | 'keepAliveMs' | 'streamWindowBytes' | 'timeoutMs'
+  >;
 }
 
 export interface WatchStreamUpdate {
@@ -127,7 +130,7 @@ export class WatchStream implements WatchSink {
       this.state = state;
       this.fragments = [];
       this.fragmentBytes = 0;
-      this.channel = connection && WatchChannel.on(connection);
+      this.channel = connection && WatchChannel.on(connection, this.deps);
       // A compaction that may have dropped a delete fails a watch that resumes one revision early.
       const isEarly = connection?.etcd?.hasWatchBugs && this.clusterId !== undefined && this.nextRevision > 1;
       const startRevision = isEarly ? this.nextRevision - 1 : this.nextRevision;
@@ -154,7 +157,6 @@ export class WatchStream implements WatchSink {
 
   answer(answer: WatchResponse, bytes: number): void {
     const header = headerOf(answer);
-    this.deps.pool.observe(header);
     if (answer.canceled) {
       this.leave = undefined;
       this.canceled(answer);
@@ -173,7 +175,10 @@ export class WatchStream implements WatchSink {
 
   reached(revision: number): void {
     this.nextRevision = Math.max(this.nextRevision, revision + 1);
-    if (!this.belongsElsewhere) return;
+    if (this.belongsElsewhere) this.move();
+  }
+
+  move(): void {
     this.leave?.();
     this.leave = undefined;
     void this.open(undefined);
@@ -248,7 +253,7 @@ export class WatchStream implements WatchSink {
     }
     if (isAboutToken(hint)) {
       this.renewals += 1;
-      if (state?.connection !== undefined) WatchChannel.on(state.connection).retire();
+      if (state?.connection !== undefined) WatchChannel.on(state.connection, this.deps).retire();
     }
     if (state !== undefined) pool.applyHint(hint, state);
     this.reopen();
@@ -283,5 +288,7 @@ function statusOfRefusal(cancelReason: string): RpcStatus {
   const code = Object.hasOwn(StatusCode, codeName)
     ? StatusCode[codeName as keyof typeof StatusCode]
     : etcdErrors.watchCanceled.code;
-  return { ...etcdErrors.watchCanceled, code, text: text || 'watch canceled' };
+  // etcd's proxy passes on the failures of its own connections in this way.
+  const retryable = code === StatusCode.UNAVAILABLE;
+  return { ...etcdErrors.watchCanceled, code, retryable, text: text || 'watch canceled' };
 }
