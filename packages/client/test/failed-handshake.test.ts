@@ -106,3 +106,14 @@ describe.skipIf(lacks('openssl') || process.platform === 'win32')('a unix socket
     if (scheme === 'unixs') expect(await reason(endpoint)).toMatch(/certificate/);
   });
 });
+
+it('a refused handshake leaves no socket open when gRPC takes over', async () => {
+  const server = createServer();
+  await using client = new Client({ endpoints: [await listen(server)] }, { dialTimeoutMs: 600_000 });
+  client.get('k').catch(() => {});
+  const [socket] = await once(server, 'connection');
+  await once(socket, 'data');
+  socket.on('error', () => {});
+  socket.write('HTTP/1.1 415 Unsupported\r\nConnection: keep-alive\r\nContent-Length: 0\r\n\r\n');
+  await expect.poll(() => socket.destroyed).toBe(true);
+});

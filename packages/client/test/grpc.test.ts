@@ -87,3 +87,16 @@ it('a snapshot gets a new token if its own has expired, but not for ever', async
   expect(calls.filter((name) => name === 'Authenticate')).toHaveLength(2);
   await expect(buffer(client.maintenance.snapshot())).rejects.toThrow('invalid auth token');
 });
+
+it('close releases a lock although the connection refuses the first request', async () => {
+  const LeaseRevoke = [reset(constants.NGHTTP2_REFUSED_STREAM)];
+  const LeaseGrant: Handler[] = [(_, answer) => answer({ id: 1n, ttl: 600 })];
+  const { client, calls } = await scripted(
+    { LeaseGrant, LeaseRevoke, Txn: [() => {}] },
+    { options: { backoffBaseMs: 1 } },
+  );
+  client.lock('l', { ttl: 600 }).catch(() => {});
+  await expect.poll(() => calls).toContain('Txn');
+  await client.close();
+  expect(calls.filter((name) => name === 'LeaseRevoke').length).toBeGreaterThan(1);
+});

@@ -315,6 +315,7 @@ export class Dispatcher implements CallOwner {
     if (failure.transient || error.code === StatusCode.DEADLINE_EXCEEDED) this.blameMember(call, failure.hint);
     call.avoid = state;
     call.state = undefined;
+    connection?.callEnded(spec.payload);
     call.connection = undefined;
     call.lastError = error;
     call.failures += 1;
@@ -323,7 +324,7 @@ export class Dispatcher implements CallOwner {
       this.pool.applyHint(failure.hint, state);
     }
     const remainingMs = call.deadlineMs - performance.now();
-    if (this.closed || remainingMs <= 0 || !(fallsBack || shouldRetry(spec.kind, spec.mode, failure))) {
+    if (remainingMs <= 0 || !(fallsBack || shouldRetry(spec.kind, spec.mode, failure))) {
       this.settle(call).reject(failureOf(call, error));
       return;
     }
@@ -386,6 +387,7 @@ export class Dispatcher implements CallOwner {
 
   private settle(call: Call, expired = false): CallSpec {
     call.settled = true;
+    call.connection?.callEnded(call.spec.payload);
     if (!expired) this.deadlines.remove(call);
     this.pending -= 1;
     this.waiting.delete(call);

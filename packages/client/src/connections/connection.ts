@@ -55,7 +55,8 @@ export interface CloseReason {
   readonly redirect: string | undefined;
 }
 
-export type ConnectionOptions = TransportOptions & Pick<ResolvedClientOptions, 'keepAliveMs' | 'transport'>;
+export type ConnectionOptions = TransportOptions &
+  Pick<ResolvedClientOptions, 'keepAliveMs' | 'timeoutMs' | 'transport'>;
 
 /** A login is slow anyway, so it is repeated later than other requests. */
 const REPEAT_MS = 500;
@@ -75,6 +76,8 @@ export class Connection {
   private server: Server | undefined = undefined;
   // a call was refused, so `events.room` must be called when there is room again
   private refused = false;
+  // of the user's requests that have no answer yet
+  private pendingBytes = 0;
   private wasClosed = false;
   // the connection closes as soon as its calls are answered
   private leaving: { readonly reason: string; readonly timer: NodeJS.Timeout } | undefined = undefined;
@@ -84,7 +87,7 @@ export class Connection {
     this.deps = deps;
     this.options = options;
     this.transport = this.dial(options.transport === 'grpc');
-    this.silence = new Silence(options.keepAliveMs);
+    this.silence = new Silence(options.keepAliveMs, options.timeoutMs);
     this.silenceTimer = inBackground(
       setInterval(() => this.checkSilence(), Math.min(CHECK_INTERVAL_MS, options.keepAliveMs)),
     );
@@ -126,16 +129,21 @@ export class Connection {
     return this.server?.etcd;
   }
 
-  /** See `Session.call`. */
+  /** See `Session.call`. However the call ends, `callEnded` must follow. */
   call(
     method: MethodDescriptor<Uint8Array, object, 'unary'>,
     payload: Uint8Array,
     sink: ResponseSink,
     metadata: CallMetadata,
   ): number {
+    this.pendingBytes += payload.length;
     const id = this.session.call(method, payload, sink, metadata);
     if (id !== 0) this.transport.accepted?.(payload.length);
     return id;
+  }
+
+  callEnded(payload: Uint8Array): void {
+    this.pendingBytes -= payload.length;
   }
 
   /** A call of the client itself, which bypasses all queues. It must be harmless to send it several times. */
@@ -197,8 +205,9 @@ export class Connection {
       goaway: (reason) => this.deps.events.goaway(reason),
       closed: (end) => {
         if (!isCurrent()) return;
-        if (end.maySpeakGrpc && this.options.transport === 'auto') this.transport = this.dial(true, end.error);
-        else this.closed(end);
+        if (!end.maySpeakGrpc || this.options.transport !== 'auto') return this.closed(end);
+        this.transport = this.dial(true, end.error);
+        transport.close(new Error('the endpoint takes no WebSocket'));
       },
     };
     const deps = { endpoint, tls, events, attempt: this.attempt };
@@ -218,7 +227,7 @@ export class Connection {
 
   private checkSilence(): void {
     if (!this.isOpen) return;
-    const verdict = this.silence.check(this.transport.signs);
+    const verdict = this.silence.check({ ...this.transport.signs, pendingBytes: this.pendingBytes });
     if (verdict === 'ping') this.transport.ping();
     else if (verdict === 'dead') this.closed({ error: new Error(`${this.endpoint.name} does not answer pings`) });
   }

@@ -6,7 +6,6 @@
 export interface Signs {
   /** Bytes received so far. */
   readonly bytesRead: number;
-  readonly bytesSent: number;
   readonly pendingCalls: number;
   /** Calls wait for an answer, so a silence is detected sooner. */
   readonly waiting: boolean;
@@ -29,22 +28,23 @@ const SLOW_CALL_MS = 10;
 export class Silence {
   private readonly keepAliveMs: number;
   private readonly intervalMs: number;
+  private readonly timeoutMs: number;
   private bytesRead = -1;
-  // the value of `bytesSent` when the last byte arrived
-  private bytesSent = 0;
   private silentMs = 0;
   // since the ping; undefined if there was none since the last byte
   private pingedMs: number | undefined = undefined;
 
-  constructor(keepAliveMs: number) {
+  /** Large requests may be on their way for `timeoutMs`, if that is more than two `keepAliveMs`. */
+  constructor(keepAliveMs: number, timeoutMs: number) {
+    this.timeoutMs = timeoutMs;
     this.keepAliveMs = keepAliveMs;
     this.intervalMs = Math.min(CHECK_INTERVAL_MS, keepAliveMs);
   }
 
-  check({ bytesRead, bytesSent, pendingCalls, waiting }: Signs): Verdict {
+  /** `pendingBytes` is the size of the requests that have no answer. */
+  check({ bytesRead, pendingBytes, pendingCalls, waiting }: Signs & { readonly pendingBytes: number }): Verdict {
     if (bytesRead !== this.bytesRead) {
       this.bytesRead = bytesRead;
-      this.bytesSent = bytesSent;
       this.silentMs = 0;
       this.pingedMs = undefined;
       return 'alive';
@@ -57,10 +57,9 @@ export class Silence {
       return 'ping';
     }
     this.pingedMs += this.intervalMs;
-    const travelMs = Math.max(0, bytesSent - this.bytesSent - FREE_BYTES) / SLOW_BYTES_PER_MS;
+    const travelMs = Math.max(0, pendingBytes - FREE_BYTES) / SLOW_BYTES_PER_MS;
     const queuedMs = Math.max(0, pendingCalls - FREE_CALLS) * SLOW_CALL_MS;
-    return this.pingedMs < Math.min(patienceMs + travelMs + queuedMs, Math.max(patienceMs, 2 * this.keepAliveMs))
-      ? 'alive'
-      : 'dead';
+    const longestMs = Math.max(2 * this.keepAliveMs, Math.min(travelMs, this.timeoutMs));
+    return this.pingedMs < Math.min(patienceMs + travelMs + queuedMs, longestMs) ? 'alive' : 'dead';
   }
 }

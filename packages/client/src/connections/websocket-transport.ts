@@ -16,7 +16,6 @@ export class WebSocketTransport implements Transport {
   private readonly maxBufferedBytes: number;
   // counted in whole messages
   private bytesReceived = 0;
-  private bytesSent = 0;
   // of the requests that the session holds until the end of the turn
   private unflushedBytes = 0;
   private heldFlush: (() => void) | undefined = undefined;
@@ -39,7 +38,6 @@ export class WebSocketTransport implements Transport {
       {
         transport: {
           send: (frame) => {
-            this.bytesSent += frame.length;
             this.unflushedBytes = 0;
             this.socket.send(frame, this.sent);
           },
@@ -71,7 +69,6 @@ export class WebSocketTransport implements Transport {
     const { bytesRead } = this.socket;
     return {
       bytesRead: bytesRead ?? this.bytesReceived,
-      bytesSent: this.bytesSent,
       pendingCalls: this.session.pendingCalls,
       // A socket that only counts whole messages looks silent while a long one arrives.
       waiting: this.session.serverHello === undefined || (bytesRead !== undefined && this.session.pendingCalls > 0),

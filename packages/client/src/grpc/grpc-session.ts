@@ -32,7 +32,6 @@ export class GrpcSession implements Session, CallOwner {
   readonly maxMessageBytes: number;
   /** Bytes of answers. Other frames do not count, since a proxy sends them for a frozen server too. */
   bytesRead = 0;
-  bytesSent = 0;
   pendingCalls = 0;
   /** The requests of the pending calls. */
   pendingBytes = 0;
@@ -152,7 +151,6 @@ export class GrpcSession implements Session, CallOwner {
     if (requestBytes !== undefined) {
       this.pendingCalls += 1;
       this.pendingBytes += requestBytes;
-      this.bytesSent += requestBytes;
     }
     return call;
   }

@@ -69,9 +69,9 @@ export class GrpcTransport implements Transport {
   }
 
   get signs(): Signs {
-    const { bytesRead, bytesSent, pendingCalls, acceptsCalls } = this.session;
+    const { bytesRead, pendingCalls, acceptsCalls } = this.session;
     // A connection that is closing cannot be pinged, so its last calls get the longer time of an idle one.
-    return { bytesRead, bytesSent, pendingCalls, waiting: acceptsCalls && pendingCalls > this.pings };
+    return { bytesRead, pendingCalls, waiting: acceptsCalls && pendingCalls > this.pings };
   }
 
   status(timeoutMs: number): Promise<StatusResponse> {
