@@ -61,6 +61,16 @@ it('too few voters call for another machine only if no learner can take the vote
   expect(remedyWith({ promotion: 'auto', ...silentFor(60_000) })).toMatch(/^Start another machine/);
 });
 
+it('a promotion is advised only if it gives no zone the majority', () => {
+  const commandWith = (zones: string) => {
+    const learners = [...zones].map((zone, at) => learner(3 + at, { zone, promotion: 'manual' }));
+    const standbys = [standby(9, { zone: 'c', standbyOnly: true })];
+    return redundancyProblems(view([...voters('ab'), ...learners], { standbys }), policy({ activeSize: 3 }))[0]
+      ?.command;
+  };
+  expect([commandWith('b'), commandWith('bc')]).toEqual([undefined, { args: ['member', 'promote', 'n4'] }]);
+});
+
 it('a rollout waits while two other voters have no connection', () => {
   const check = checkRollout(view(voters('abc', 23)), { memberId: 0, waitingIds: [] }, policy(), NOW_MS);
   expect(check.ok).toBe(false);

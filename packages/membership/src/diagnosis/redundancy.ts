@@ -2,17 +2,15 @@
 import { shortfallsOf } from '../fitness/shortfall.js';
 import { describeReasons, verdictOf } from '../fitness/verdict.js';
 import type { Policy } from '../policy/policy.js';
-import { quorumSize } from '../rules/quorum.js';
-import { brokenLinks, zoneTolerance } from '../rules/tolerance.js';
+import { brokenLinks } from '../rules/tolerance.js';
 import { type ClusterView, describeMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
 import type { StandbyView } from '../view/standby-view.js';
+import { crowdedZones } from './crowded-zones.js';
 import { type Problem, problemOf } from './problem.js';
 import { setSize, withCommand } from './remedy.js';
 import { oddSize, underSizeProblems } from './voter-count.js';
 
 const MAX_NAMED_STANDBYS = 5;
-/** With fewer zones, one always has half of the voters. */
-const ZONES_TO_SURVIVE = 3;
 
 export function redundancyProblems(view: ClusterView, policy: Policy): Problem[] {
   const links = brokenLinks(view).map((pair) => pair.map((voter) => voter.name || describeMember(voter)).sort());
@@ -29,9 +27,7 @@ export function redundancyProblems(view: ClusterView, policy: Policy): Problem[]
 
 export function zoneProblems(view: ClusterView, policy: Policy): Problem[] {
   const voters = membersInRole(view, MemberRole.Voter).length;
-  const zones = new Set([...view.members, ...view.standbys].flatMap(({ zone }) => zone || []));
-  if (policy.spreadBy === 'none' || Math.min(zones.size, voters) < ZONES_TO_SURVIVE) return [];
-  const crowded = zoneTolerance(view).filter((row) => voters - row.voters < quorumSize(voters));
+  const crowded = crowdedZones(view, policy);
   return crowded.map((row) => {
     const problem = problemOf('zone-majority', null, `${row.zone} has ${row.voters} of ${voters} voters`);
     const hasOneTooMany = crowded.length === 1 && 2 * row.voters === voters && oddSize(view, policy) === voters - 1;

@@ -1,4 +1,5 @@
 /** Problems with the number of voters. A suggested size is odd, and never gives up the last failure tolerance. */
+
 import { countSuccessors } from '../commands/successors.js';
 import { MAX_ACTIVE_SIZE } from '../planner/fix-size.js';
 import { wantsOwnPlace } from '../planner/promotion.js';
@@ -6,6 +7,7 @@ import { assess } from '../planner/situation.js';
 import type { Policy } from '../policy/policy.js';
 import { checkPromote } from '../rules/promote-check.js';
 import { type ClusterView, MemberRole, membersInRole } from '../view/cluster-view.js';
+import { crowdsZone } from './crowded-zones.js';
 import { memberArgument } from './member-argument.js';
 import { type Problem, problemOf } from './problem.js';
 import { commandLine, setSize, withCommand } from './remedy.js';
@@ -44,9 +46,12 @@ function withWayToSize(problem: Problem, view: ClusterView, policy: Policy, miss
   const start = `Start ${missing === 1 ? 'another machine' : `${missing} more machines`} with --cluster-dir or --join`;
   const size = oddSize(view, policy);
   if (size !== undefined) return withCommand(problem, setSize(size), (command) => `${start}, or run ${command}.`);
-  const ready = learners.find(({ id, draining }) => !draining && checkPromote(view, id, policy).ok);
-  if (ready === undefined || missing > 1) return { ...problem, remedy: `${start}, or lower activeSize.` };
-  const args = ['member', 'promote', memberArgument(ready, view.members)];
+  const ready = learners.filter(({ id, draining }) => !draining && checkPromote(view, id, policy).ok);
+  if (ready.length === 0 || missing > 1) return { ...problem, remedy: `${start}, or lower activeSize.` };
+  const spreading = ready.find((one) => !crowdsZone(view, policy, [one]));
+  if (spreading === undefined)
+    return { ...problem, remedy: `${start}. A learner could be promoted, but one zone would then have most voters.` };
+  const args = ['member', 'promote', memberArgument(spreading, view.members)];
   return withCommand(problem, args, (command) => `${start}, or run ${command}.`);
 }
 

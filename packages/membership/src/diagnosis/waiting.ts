@@ -6,9 +6,9 @@ import { sizeToSurvive, sizeToVote } from '../planner/size-advice.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView } from '../view/cluster-view.js';
 import type { StandbyView } from '../view/standby-view.js';
+import { crowdsZone } from './crowded-zones.js';
 import { memberArgument } from './member-argument.js';
 import { type Problem, problemOf } from './problem.js';
-import { zoneProblems } from './redundancy.js';
 import { commandLine, setSize, withCommand } from './remedy.js';
 
 /** A member that an operator added, and that has not run yet. `cause` says why the leader cannot connect to it. */
@@ -101,9 +101,6 @@ function withWayToVote(problem: Problem, view: ClusterView, policy: Policy, acti
 
 function whyNotLarger(view: ClusterView, policy: Policy, activeSize: number): string | undefined {
   if (!resolvePolicy({ activeSize }).ok) return 'activeSize cannot be raised that far';
-  const members = view.members.map((one) =>
-    sizeToVote(view, policy, one) === undefined ? one : { ...one, role: MemberRole.Voter },
-  );
-  const crowdsZone = zoneProblems({ ...view, members }, policy).length > zoneProblems(view, policy).length;
-  return crowdsZone ? `${activeSize} voters would not survive the loss of a zone` : undefined;
+  const waiting = view.members.filter((one) => sizeToVote(view, policy, one) !== undefined);
+  return crowdsZone(view, policy, waiting) ? `${activeSize} voters would not survive the loss of a zone` : undefined;
 }
