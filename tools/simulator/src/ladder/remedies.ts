@@ -13,7 +13,7 @@ export async function expectRemedy(
 ): Promise<void> {
   const before = (await terminal.problems()).map(keyOf);
   // Fewer than three voters survive the loss of no zone either, but the status does not report that.
-  if (problem.code === 'standbys-unused') before.push(keyOf({ ...problem, code: 'zone-majority' }));
+  if (terminal.checked.fleet.voters.length < 3) before.push(keyOf({ ...problem, code: 'zone-majority', machine: '' }));
   await carryOut(problem.command?.args ?? []);
   const left = (await terminal.problems()).filter(
     (one) => keyOf(one) === keyOf(problem) || (one.severity !== 'info' && !before.includes(keyOf(one))),

@@ -19,7 +19,7 @@ export class Terminal {
   /** The commands so far, for the message of a violation. */
   readonly history: string[] = [];
 
-  constructor(private readonly checked: CheckedFleet) {}
+  constructor(readonly checked: CheckedFleet) {}
 
   async problems(): Promise<ClusterProblem[]> {
     return (await this.call(LadderService.methods.clusterStatus, {})).problems?.items ?? [];
