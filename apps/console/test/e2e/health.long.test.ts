@@ -63,6 +63,7 @@ describe.skipIf(lacks('chromium'))('the health of 3 voters and 30 standbys', { t
     const name = `Cluster ${hexId((await client.ladder.status()).header?.clusterId ?? 0)}`;
     await page.getByRole('banner').getByText(name).waitFor();
     expect(await page.title()).toBe(`Healthy · Cluster · ${name}`);
+    await condition(page, 'Security: open').waitFor();
     await inspect(page, 'large-healthy');
   });
 
