@@ -1,5 +1,5 @@
 /** How late the event loop runs: how long after their time its timers fire. */
-import { createHistogram, type Histogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { createHistogram, type Histogram, type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 
 /** Rare, since each sample wakes a process that may have nothing else to do. */
 const SAMPLE_INTERVAL_MS = 1000;
@@ -15,8 +15,9 @@ export interface LagFigures {
   readonly p99: number;
 }
 
+let monitor: IntervalHistogram | undefined;
+
 export class EventLoopLag {
-  static #sampled: EventLoopLag | undefined;
   readonly #histogram: Histogram;
   /** Included in each of its values. */
   readonly #includedNs: number;
@@ -37,13 +38,12 @@ export class EventLoopLag {
     };
   }
 
-  /** Measured by the runtime, with one timer for the whole process. */
+  /** Measured by the runtime from now on, with one timer for the whole process. */
   static sampled(): EventLoopLag {
-    if (EventLoopLag.#sampled !== undefined) return EventLoopLag.#sampled;
-    const histogram = monitorEventLoopDelay({ resolution: SAMPLE_INTERVAL_MS });
-    histogram.enable();
-    EventLoopLag.#sampled = new EventLoopLag(histogram, SAMPLE_INTERVAL_MS * 1e6);
-    return EventLoopLag.#sampled;
+    monitor ??= monitorEventLoopDelay({ resolution: SAMPLE_INTERVAL_MS });
+    monitor.reset();
+    monitor.enable();
+    return new EventLoopLag(monitor, SAMPLE_INTERVAL_MS * 1e6);
   }
 
   /** The figures of the last `measure`. They stay the same if there was no sample between two calls. */
