@@ -5,8 +5,7 @@ packages:
   - examples/*
 
 # One version of each shared dependency. The pins run on Node 20.19; the newest majors of tsup, vitest, commander
-# and changesets want Node 22, TypeScript 6 and 7 break tsup's declarations
-# (types are checked by 7, which is ten times faster: `typescript-7` of package.json).
+# and changesets want Node 22, and tools that parse TypeScript need the API of version 5.
 catalog:
   '@types/ws': 8.18.2
   commander: 14.0.3
@@ -19,9 +18,12 @@ catalog:
   ws: 8.23.0
 
 engineStrict: true
+# The tests of raft-node use the transport and the log that implement its contracts. No build waits for another.
+ignoreWorkspaceCycles: true
 allowBuilds:
   classic-level: true
   esbuild: true
+  protobufjs: false
 
 # Who has this repository as a dependency from git builds it by a pnpm of another version, which is not to fetch ours: version
 # 10 reads this line, later ones `devEngines` of package.json.

@@ -12,31 +12,31 @@ import { endWithParent } from './src/orphan.mjs';
 import { ROOT } from './src/root.mjs';
 import { toolCommand } from './src/tool-command.mjs';
 import { useWorkspaceTools } from './src/tool-environment.mjs';
-import { buildWhenNeeded } from './src/turbo-build.mjs';
+import { buildWhenNeeded, COMMANDS, EVERYTHING } from './src/turbo-build.mjs';
 
 /**
  * `bin` runs a tool of node_modules; `module` is imported and its `main(args)` awaited in this process, so that
- * Ctrl-C reaches one process instead of a chain of wrappers. `build` is the task that must be done before, and
+ * Ctrl-C reaches one process instead of a chain of wrappers. `build` says what must be built before, and
  * `env` is added to the environment.
  */
-const COMMANDS = {
-  start: { build: 'bundle', module: 'tools/local-cluster/cluster.ts' },
-  example: { build: 'bundle', module: 'examples/web-app/three-copies.js' },
-  'example:job-queue': { build: 'bundle', module: 'examples/job-queue/four-machines.ts' },
-  test: { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['quick'] },
-  'test:long': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['long'] },
-  'test:full': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['full'] },
-  'test:ci': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['ci'] },
+const SCRIPTS = {
+  start: { build: COMMANDS, module: 'tools/local-cluster/cluster.ts' },
+  example: { build: EVERYTHING, module: 'examples/web-app/three-copies.js' },
+  'example:job-queue': { build: EVERYTHING, module: 'examples/job-queue/four-machines.ts' },
+  test: { build: EVERYTHING, module: 'tools/npm-scripts/tiers.ts', args: ['quick'] },
+  'test:long': { build: EVERYTHING, module: 'tools/npm-scripts/tiers.ts', args: ['long'] },
+  'test:full': { build: EVERYTHING, module: 'tools/npm-scripts/tiers.ts', args: ['full'] },
+  'test:ci': { build: EVERYTHING, module: 'tools/npm-scripts/tiers.ts', args: ['ci'] },
   'test:watch': {
     bin: 'vitest',
     args: ['watch', '--project=!e2e', '--tagsFilter=!slow'],
     env: { UNDERSTUDY_TIER: 'quick', TEST_SIZE: 'smallest' },
   },
   'test:mutation': { module: 'tools/npm-scripts/mutation.ts', env: { UNDERSTUDY_TIER: 'mutation' } },
-  build: { build: 'build' },
+  build: { build: EVERYTHING },
   'install:commands': { module: 'tools/npm-scripts/install-commands.ts' },
   pack: { module: 'tools/npm-scripts/pack.ts' },
-  bench: { build: 'bundle', bin: 'pnpm', args: ['--silent', '--filter', '@understudy/bench', 'run', 'bench'] },
+  bench: { build: EVERYTHING, bin: 'pnpm', args: ['--silent', '--filter', '@understudy/bench', 'run', 'bench'] },
   sim: { bin: 'pnpm', args: ['--silent', '--filter', '@understudy/simulator', 'run', 'sim'] },
   'sim:mutants': { bin: 'pnpm', args: ['--silent', '--filter', '@understudy/simulator', 'run', 'sim:mutants'] },
   etcd: { bin: 'tsx', args: ['tools/testbed/src/print-etcd-tools.ts'] },
@@ -46,14 +46,14 @@ const COMMANDS = {
   typecheck: { bin: 'tsc', args: ['--build'] },
   knip: { bin: 'knip', args: [] },
   generate: { bin: 'tsx', args: ['--conditions=@understudy/source', 'apps/server/scripts/generate.ts'] },
-  api: { build: 'build', bin: 'tsx', args: ['tools/repo-checks/api.ts'] },
-  'check:publish': { build: 'build', bin: 'tsx', args: ['tools/repo-checks/publish.ts'] },
+  api: { build: EVERYTHING, bin: 'tsx', args: ['tools/repo-checks/api.ts'] },
+  'check:publish': { build: EVERYTHING, bin: 'tsx', args: ['tools/repo-checks/publish.ts'] },
 };
 
 async function main(name, extraArgs) {
-  const command = COMMANDS[name];
+  const command = SCRIPTS[name];
   if (command === undefined) {
-    console.error(`unknown command '${name}'; one of: ${Object.keys(COMMANDS).join(', ')}`);
+    console.error(`unknown command '${name}'; one of: ${Object.keys(SCRIPTS).join(', ')}`);
     return 2;
   }
   const version = checkNodeVersion(process.versions.node);
@@ -65,7 +65,7 @@ async function main(name, extraArgs) {
   process.chdir(ROOT);
   Object.assign(process.env, command.env);
   await installWhenNeeded(ROOT);
-  if (command.build) await buildWhenNeeded(ROOT, command.build);
+  if (command.build) await buildWhenNeeded(command.build);
   const args = [...(command.args ?? []), ...extraArgs];
   if (command.module !== undefined) return runModule(command.module, args);
   if (command.bin !== undefined) {

@@ -1,8 +1,8 @@
 // Bundles the programs. The argument says for which package: `server`, `ctl`, `embedded`, or by default `root`, which has
 // both commands. The root is what a project gets that depends on this repository by its git URL, and what the tests run.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { dualLibrary, modules, page, script, writeBundles } from './bundle/recipe.mjs';
+import { dualLibrary, modules, page, script, scriptAlone, writeBundles } from './bundle/recipe.mjs';
 import { manifestOf } from './bundle/workspace-sources.mjs';
 import { ROOT } from './src/root.mjs';
 
@@ -28,7 +28,6 @@ const PACKAGES = {
       modules({ understudyctl: 'apps/ctl/bin/understudyctl.js' }, NATIVE),
       consolePage(),
     ]);
-    linkCtl();
   },
   async server() {
     const library = { index: 'apps/server/src/index.ts', 'testing/index': 'apps/server/src/testing/index.ts' };
@@ -48,23 +47,12 @@ const PACKAGES = {
     await writeBundles(join(ROOT, home, 'dist'), [
       dualLibrary({ index: `${home}/src/index.ts` }, dependenciesOf(home), '../traced-files.cjs'),
       // The libraries that are loaded on demand are for S3 and traces, which a member has no option for.
-      script(programs, NATIVE).then(([withoutLibraries]) => withoutLibraries),
+      scriptAlone(programs, NATIVE),
       consolePage(),
     ]);
     writeFileSync(join(ROOT, home, 'dist/index.d.cts'), "export * from './index.js';\n");
   },
 };
-
-/**
- * Makes `npx ctl` work in a clone. A `bin` in the root's package.json would be slow, since npx first installs such a
- * package elsewhere.
- */
-function linkCtl() {
-  const folder = join(ROOT, 'node_modules', '.bin');
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'ctl'), "#!/usr/bin/env node\nimport('../../dist/understudyctl.js');\n", { mode: 0o755 });
-  writeFileSync(join(folder, 'ctl.cmd'), '@node "%~dp0\\..\\..\\dist\\understudyctl.js" %*\r\n');
-}
 
 const name = process.argv[2] ?? 'root';
 if (!Object.hasOwn(PACKAGES, name)) throw new Error(`'${name}' is not one of ${Object.keys(PACKAGES).join(', ')}`);

@@ -1,8 +1,6 @@
 // The global setup of vitest. End-to-end tests start the built commands, so a run that has such a test builds first.
 import type { TestProject } from 'vitest/node';
-import { ROOT } from './src/root.mjs';
-import { useWorkspaceTools } from './src/tool-environment.mjs';
-import { buildWhenNeeded } from './src/turbo-build.mjs';
+import { buildWhenNeeded, EVERYTHING } from './src/turbo-build.mjs';
 
 const STARTS_THE_BUILD = /\/test\/(e2e|soak)\//;
 
@@ -14,7 +12,5 @@ export async function setup(project: TestProject): Promise<void> {
 }
 
 async function buildFor(testFiles: readonly string[]): Promise<void> {
-  if (!testFiles.some((path) => STARTS_THE_BUILD.test(path))) return;
-  useWorkspaceTools();
-  await buildWhenNeeded(ROOT, 'bundle');
+  if (testFiles.some((path) => STARTS_THE_BUILD.test(path))) await buildWhenNeeded(EVERYTHING);
 }

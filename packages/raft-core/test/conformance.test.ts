@@ -1,20 +1,16 @@
 /**
  * Replays data-driven scripts of the reference implementation, every line equal. One test a file. The directory comes
- * from RAFT_CONFORMANCE_DIR, by default the shared one beside the repository.
+ * from RAFT_CONFORMANCE_DIR.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ConfChangeEnv } from './conformance/conf-change-env.js';
 import { InteractionEnv } from './conformance/interaction-env.js';
 import { handleQuorum } from './conformance/quorum-env.js';
 import { type Block, parseScript } from './conformance/script.js';
 
-const repository = resolve(dirname(fileURLToPath(import.meta.url)), '../../..');
-const given = process.env['RAFT_CONFORMANCE_DIR'] ?? '';
-const directory = given === '' ? resolve(repository, '../shared/conformance/raft') : given;
-if (given !== '' && !existsSync(given)) throw new Error(`RAFT_CONFORMANCE_DIR is ${given}: there is no such folder`);
+const directory = process.env['RAFT_CONFORMANCE_DIR'] ?? '';
 
 const KINDS: Readonly<Record<string, () => (block: Block) => string>> = {
   quorum: () => handleQuorum,
@@ -28,15 +24,15 @@ const KINDS: Readonly<Record<string, () => (block: Block) => string>> = {
   },
 };
 const missing = Object.keys(KINDS).filter((kind) => !existsSync(join(directory, kind)));
-if (given !== '' && missing.length > 0) {
-  throw new Error(`RAFT_CONFORMANCE_DIR is ${given}: it has no folder ${missing.join(', ')}`);
+if (directory !== '' && missing.length > 0) {
+  throw new Error(`RAFT_CONFORMANCE_DIR is ${directory}: it has no folder ${missing.join(', ')}`);
 }
 
 for (const [kind, begin] of Object.entries(KINDS)) {
   const folder = join(directory, kind);
   describe(`conformance: ${kind}`, () => {
-    if (!existsSync(folder)) {
-      it.skip(`there are no scripts at ${folder}`, () => {});
+    if (directory === '') {
+      it.skip('RAFT_CONFORMANCE_DIR is not set', () => {});
       return;
     }
     const files = readdirSync(folder, { withFileTypes: true }).filter((file) => file.isFile() && file.name[0] !== '.');

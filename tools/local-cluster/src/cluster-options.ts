@@ -51,7 +51,7 @@ export const CLUSTER_HELP = `npm start [-- options]: three voters, a failover le
   --port <port>              leads to a machine that runs; default ${USUAL_PORT}, none with --client-ports
   --client-ports <a,b,...>   five; default ${CLIENT_PORTS}
   --peer-ports <a,b,...>     five; default ${PEER_PORTS}
-  --server <file>            the server to run (default apps/server/bin/understudy.js)
+  --server <file>            the server to run (default dist/understudy.js)
   --help`;
 
 export type ParsedCluster =
@@ -80,7 +80,7 @@ export function parseClusterOptions(
   if (port !== undefined && !isPort(port))
     return { kind: 'refused', text: `--port takes a port, such as ${USUAL_PORT}` };
   const dataDir = absolute(values['data-dir'] ?? env['UNDERSTUDY_DATA'] ?? 'data', root);
-  const server = absolute(values.server ?? join('apps', 'server', 'bin', 'understudy.js'), root);
+  const server = absolute(values.server ?? join('dist', 'understudy.js'), root);
   return { kind: 'run', options: { dataDir, server, port, members: planMembers(dataDir, clientPorts, peerPorts) } };
 }
 

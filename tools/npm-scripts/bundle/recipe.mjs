@@ -1,11 +1,12 @@
 // How the server, its console, ctl and `embedded` are bundled, for their packages and for the root alike.
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT } from '../src/root.mjs';
 import { licenceNotices, NOTICES_FILE } from './licence-notices.mjs';
 import { lineMap } from './line-map.mjs';
 import { onDemandLibraries } from './on-demand.mjs';
+import { removeFiles } from './remove-files.mjs';
 import { workspaceSources } from './workspace-sources.mjs';
 
 /** For CommonJS libraries that load Node's modules. */
@@ -57,6 +58,11 @@ export async function script(entryPoints, external) {
   ];
 }
 
+/** Like `script`, for a program that never loads those libraries. */
+export async function scriptAlone(entryPoints, external) {
+  return [await compile(external, { ...SCRIPT, entryPoints, plugins: [onDemandLibraries(external).first] })];
+}
+
 /**
  * A library as an ES module, and as CommonJS for loaders such as Jest's. Our own packages are inside the latter. Both
  * import the file `prelude`, which stays as it is.
@@ -92,12 +98,12 @@ export async function page(sources, name) {
   return [result];
 }
 
-/** Replaces `folder` by the results of `modules`, `script` and `page`, and the licences of what is in them. */
+/** Replaces the code in `folder` by the results of `modules`, `script` and `page`, and the licences of what is in them. */
 export async function writeBundles(folder, bundles) {
   const results = (await Promise.all(bundles)).flat();
   const metafiles = results.map(({ metafile }) => metafile);
   const notices = licenceNotices(metafiles, ROOT);
-  rmSync(folder, { recursive: true, force: true });
+  removeFiles(folder, (name) => !name.endsWith('.d.ts'));
   for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
     const file = join(folder, relative(ROOT, path));
     mkdirSync(dirname(file), { recursive: true });

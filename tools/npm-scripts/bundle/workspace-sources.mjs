@@ -1,12 +1,29 @@
 // Finds the packages of this repository without the links of the workspace, which only pnpm makes: a project that
 // depends on the repository by its git URL builds it with any package manager.
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../src/root.mjs';
 
 /** @param {string} folder from the root */
 export function manifestOf(folder) {
   return JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8'));
+}
+
+/** The folders of the published packages, from the root. */
+export function publishedFolders() {
+  return ['packages', 'apps']
+    .flatMap((group) => readdirSync(join(ROOT, group)).map((name) => `${group}/${name}`))
+    .filter((folder) => existsSync(join(ROOT, folder, 'package.json')) && manifestOf(folder).private !== true);
+}
+
+/**
+ * The source file of each entry of a package, by its name in `dist/`.
+ *
+ * @returns {Record<string, string>}
+ */
+export function entriesOf({ exports }) {
+  const sources = Object.values(exports).map((entry) => entry['@understudy/source']);
+  return Object.fromEntries(sources.map((source) => [source.slice('./src/'.length, -'.ts'.length), source]));
 }
 
 const sourceOf = (built) => built.replace(/\/dist\/(program\/)?/, '/src/').replace(/\.js$/, '.ts');

@@ -6,6 +6,7 @@ import { manifestOf } from '../bundle/workspace-sources.mjs';
 import { runCaptured } from '../src/captured-command.mjs';
 import { ROOT } from '../src/root.mjs';
 import { npmCommand } from '../src/tool-command.mjs';
+import { buildWhenNeeded, COMMANDS } from '../src/turbo-build.mjs';
 import { tarballOf } from './libraries.js';
 
 /** Not the root's name: on npm that is someone else's package, which `npm update --global` would install. */
@@ -13,7 +14,7 @@ const NAME = '@understudy/commands';
 
 /** Resolves to the path of the tarball. */
 export async function packCommands(destination: string): Promise<string> {
-  await runCaptured('building', process.execPath, ['tools/npm-scripts/bundle-commands.mjs'], { cwd: ROOT });
+  await buildWhenNeeded(COMMANDS);
   const { version, description, license, type, dependencies, bin } = manifestOf('.');
   const manifest = {
     name: NAME,

@@ -1,16 +1,17 @@
 /** Packs published packages of the workspace, with those that they depend on. */
-import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestOf } from '../bundle/workspace-sources.mjs';
+import { manifestOf, publishedFolders } from '../bundle/workspace-sources.mjs';
 import { runCaptured } from '../src/captured-command.mjs';
 import { ROOT } from '../src/root.mjs';
 import { toolCommand } from '../src/tool-command.mjs';
-import { outputOfFailedTasks } from '../src/turbo-build.mjs';
+import { buildWhenNeeded } from '../src/turbo-build.mjs';
+
+/** The build of this package writes the declarations of all. */
+const DECLARATIONS = '--filter=@understudy/npm-scripts';
 
 interface Manifest {
   readonly name: string;
   readonly version: string;
-  readonly private?: boolean;
   readonly dependencies?: Readonly<Record<string, string>>;
 }
 
@@ -20,11 +21,7 @@ export const unscoped = (name: string): string => name.replace(/^@understudy\//,
 export const tarballOf = ({ name, version }: Manifest): string => `understudy-${unscoped(name)}-${version}.tgz`;
 
 export function libraries(): Manifest[] {
-  return ['packages', 'apps']
-    .flatMap((group) => readdirSync(join(ROOT, group)).map((name) => join(group, name)))
-    .filter((folder) => existsSync(join(ROOT, folder, 'package.json')))
-    .map((folder): Manifest => manifestOf(folder))
-    .filter((manifest) => manifest.private !== true);
+  return publishedFolders().map(manifestOf);
 }
 
 /** `names` have no scope. Resolves to the paths of the tarballs. */
@@ -35,8 +32,7 @@ export async function packLibraries(names: readonly string[], destination: strin
     for (const other of all) if (other.name in dependencies) needed.add(other);
   }
   const filters = [...needed].map(({ name }) => `--filter=${name}`);
-  const build = toolCommand(ROOT, 'turbo', ['run', 'build', ...filters]);
-  await runCaptured('building', ...build, { cwd: ROOT, explain: outputOfFailedTasks });
+  await buildWhenNeeded(['build', ...filters, DECLARATIONS]);
   const hook = `--config.pnpmfile=${join(import.meta.dirname, 'siblings-as-peers.cjs')}`;
   const pack = ['pack', hook, '--config.ignore-scripts=true', '--pack-destination', destination];
   await runCaptured('packing', ...toolCommand(ROOT, 'pnpm', [...filters, ...pack]), { cwd: ROOT });

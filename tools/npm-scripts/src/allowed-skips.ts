@@ -2,7 +2,7 @@
 
 const ALLOWED: readonly RegExp[] = [
   // The scripts of etcd's Raft library are not part of this repository.
-  /^packages\/raft-core\/test\/conformance\.test\.ts > conformance: \w+ > there are no scripts at /,
+  /^packages\/raft-core\/test\/conformance\.test\.ts > conformance: \w+ > RAFT_CONFORMANCE_DIR is not set$/,
   // Root has every permission. The CI workflow runs this file once more without root.
   /^packages\/store\/test\/level-store\.test\.ts > .*a directory without permission/,
   // These need an older etcd than the 3.7 that comes first in PATH. `.ci/with-old-etcd` runs them.

@@ -6,14 +6,24 @@ import { join } from 'node:path';
 import { runCaptured } from './captured-command.mjs';
 import { npmCommand, toolCommand } from './tool-command.mjs';
 
+const stampPath = (root) => join(root, 'node_modules', '.understudy-install');
+const hasText = (path, text) => existsSync(path) && readFileSync(path, 'utf8') === text;
+
 /** @param {string} root */
 export async function installWhenNeeded(root) {
-  const stampPath = join(root, 'node_modules', '.understudy-install');
-  const wanted = installStamp(root);
-  if (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === wanted) return;
+  if (hasText(stampPath(root), installStamp(root))) return;
   const args = ['install', '--frozen-lockfile', '--reporter=append-only'];
   await runCaptured('installing dependencies', ...pnpmCommand(root, args), { cwd: root });
-  writeFileSync(stampPath, wanted);
+  recordInstall(root);
+}
+
+export function recordInstall(root) {
+  writeFileSync(stampPath(root), installStamp(root));
+}
+
+/** pnpm keeps a copy of that part of the lockfile which it has installed. */
+export function hasWholeWorkspace(root) {
+  return hasText(join(root, 'node_modules', '.pnpm', 'lock.yaml'), readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'));
 }
 
 /**

@@ -1,17 +1,18 @@
-// Builds every package, and the commands of the root, with turbo, whose cache reduces an unchanged build to about a
-// second. Declarations take most of the time of a full build; only programs that import a package from its `dist/` need
-// them.
+// Builds with turbo, whose cache reduces an unchanged build to about a second.
 import { runCaptured } from './captured-command.mjs';
+import { ROOT } from './root.mjs';
 import { toolCommand } from './tool-command.mjs';
+import { useWorkspaceTools } from './tool-environment.mjs';
 
-/**
- * @param {string} root
- * @param {'build' | 'bundle'} task `bundle` leaves out the declarations
- */
-export async function buildWhenNeeded(root, task) {
-  const turbo = toolCommand(root, 'turbo', ['run', task, '//#commands', '--output-logs=full']);
-  await runCaptured('building', ...turbo, {
-    cwd: root,
+/** The server and ctl in the root's `dist/`. They are bundled from the sources, and need no built package. */
+export const COMMANDS = ['//#commands'];
+export const EVERYTHING = ['build', ...COMMANDS];
+
+/** @param {readonly string[]} tasks */
+export async function buildWhenNeeded(tasks) {
+  useWorkspaceTools();
+  await runCaptured('building', ...toolCommand(ROOT, 'turbo', ['run', ...tasks, '--output-logs=full']), {
+    cwd: ROOT,
     detail: (line) => /^(\S+):\w+:/.exec(line)?.[1] ?? '',
     quietWhen: (output) => output.includes('FULL TURBO'),
     explain: outputOfFailedTasks,

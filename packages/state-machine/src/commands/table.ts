@@ -1,5 +1,8 @@
 /** The table of all replicated commands. */
+
 import { strict as assert } from 'node:assert';
+import type { PublishOutcome } from '@understudy/cluster/internal/released';
+import type { MemberRecord } from '@understudy/cluster/internal/tables';
 import { changeAuth, grantToken } from './access.js';
 import { changeAlarms, raiseAlarm } from './alarms.js';
 import { nameBackupOwner, recordBackups } from './backups.js';
@@ -36,7 +39,8 @@ export const commands = {
   grantToken,
   changeAlarms,
   raiseAlarm,
-  publishMember,
+  // An inferred type would be declared through the server, which exports `MemberRecord` too.
+  publishMember: publishMember as Command<MemberRecord, PublishOutcome>,
   setMemoryLimit,
   nameBackupOwner,
   recordBackups,

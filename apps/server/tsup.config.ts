@@ -1,8 +1,0 @@
-// The declarations. The code is bundled by tools/npm-scripts/bundle-commands.mjs.
-import { defineConfig } from 'tsup';
-
-export default defineConfig({
-  entry: ['src/index.ts', 'src/testing/index.ts'],
-  format: ['esm'],
-  dts: { only: true, compilerOptions: { noCheck: true } },
-});
