@@ -22,4 +22,5 @@ export type {
 export { startReplica } from './replica/start-replica.js';
 export { ClusterError, type ClusterErrorCode } from './runtime/errors.js';
 export type { DatabaseState, LoggedCommand, MemoryState, ReplicaState, StateFactory } from './state/contracts.js';
-export { type Commands, defineState, type StateDefinition } from './state/define-state.js';
+export { defineState, type StateDefinition } from './state/typed/define-state.js';
+export type { Commands } from './state/typed/defined-state.js';

@@ -2,7 +2,7 @@
 import { promisify } from 'node:util';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { MemoryDisk } from '@understudy/store/testing';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { newMemberRecord } from '../src/records/member-record.js';
 import { Versions } from '../src/replica/versions.js';
 import { ClusterStateMachine } from '../src/state/cluster-state-machine.js';
@@ -24,8 +24,31 @@ async function open(published = [2, 2, 2]) {
 
 const raise = (version: number) => encodeEntry(RAISE_VERSION, Buffer.from(String(version)));
 
-it('a state in memory is saved when the log has grown by its size', async () => {
+function fakeClock(): void {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+}
+
+function slowDownSaves({ readable }: ClusterStateMachine<Words>): void {
+  vi.spyOn(readable as Words, 'serialize').mockImplementation(() => {
+    vi.advanceTimersByTime(100);
+    return Words.prototype.serialize.call(readable);
+  });
+}
+
+it('a small change is saved once the last save was a small share of the time', async () => {
+  fakeClock();
   const { state, add } = await open();
+  slowDownSaves(state);
+  await promisify(state.flush).call(state);
+  add('x');
+  expect([4000, 1000].map((ms) => vi.advanceTimersByTime(ms) && state.isFlushDue())).toEqual([false, true]);
+});
+
+it('a state in memory is saved when the log has grown by its size', async () => {
+  fakeClock();
+  const { state, add } = await open();
+  slowDownSaves(state);
   add('x'.repeat(100_000));
   await promisify(state.flush).call(state);
   add('x'.repeat(90_000));
@@ -42,7 +65,7 @@ it('the version rises no higher than every member has published, and never falls
 it("a standby is outdated below the version in force, whatever the leader's own is", async () => {
   const { state, apply } = await open([2, 1, 2]);
   const versions = new Versions({ state } as never, { version: 2 } as never);
-  const outdated = () => [undefined, 0, 1, 2].filter((version) => versions.isOutdated(version));
+  const outdated = () => [undefined, 0, 1, 2].filter((appVersion) => versions.isOutdated({ appVersion }));
   expect(outdated()).toEqual([]);
   apply(raise(1));
   expect(outdated()).toEqual([undefined, 0]);

@@ -1,6 +1,7 @@
+import assert from 'node:assert';
 import { randomUUID } from 'node:crypto';
 import { expect, it } from 'vitest';
-import type { MemoryState } from '../src/index.js';
+import { defineState, type MemoryState } from '../src/index.js';
 import { type StateHarness, stateCases } from '../src/testing/index.js';
 import { bank } from './bank.js';
 
@@ -84,3 +85,16 @@ it.each<[string, string, Change]>([
   ],
   ['has a constant digest', 'ignores command 1', () => ({ digest: () => 'same' })],
 ])('a state that %s fails', (_name, message, change) => expect(runAll(change)).rejects.toThrow(message));
+
+it.each<[string, (state: { list: unknown[] }) => void]>([
+  ['has changed the state before it threw', ({ list }) => assert(list.push(0) === 0)],
+  ['has thrown TypeError', ({ list }) => (list[9] as string).length],
+  ['state.list[1] is a function', ({ list }) => list.push(() => 0)],
+])('a typed command fails the cases: %s', async (message, faulty) => {
+  const open = defineState({
+    initial: { list: [] as unknown[] },
+    commands: { add: ({ list }) => list.push(0), faulty },
+  });
+  const command = (n: number) => open.encode(n === 1 ? 'add' : 'faulty', undefined);
+  await expect(stateCases.at(-1)?.run({ open, command, read: ({ data }) => data })).rejects.toThrow(message);
+});

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { defineState } from '../src/index.js';
-import { canonicalText, copyValue } from '../src/state/values.js';
+import { canonicalText } from '../src/state/typed/canonical-text.js';
+import { copyValue } from '../src/state/values.js';
 
 it('a copy equals its value, and shares nothing with it', () => {
   class Account {
@@ -25,7 +26,7 @@ it('a copy equals its value, and shares nothing with it', () => {
   expect(copy).toStrictEqual(create());
 });
 
-it('a cycle is copied, but has no digest', () => {
+it('a cycle is copied, but has no canonical text', () => {
   const list: unknown[] = [];
   list.push(list);
   const copy = copyValue(list);
@@ -33,7 +34,7 @@ it('a cycle is copied, but has no digest', () => {
   expect(() => canonicalText(list)).toThrow('cycle');
 });
 
-it('a digest ignores the order of keys, and nothing else', () => {
+it('a canonical text ignores the order of keys, and nothing else', () => {
   const filled = (pairs: [string, number][]) => [Object.fromEntries(pairs), new Map(pairs), new Set(pairs)];
   expect(canonicalText(filled(Object.entries({ a: 1, b: 2 })))).toBe(
     canonicalText(filled(Object.entries({ b: 2, a: 1 }))),

@@ -26,6 +26,7 @@ export const RELEASES: readonly Release[] = [
   { version: 4, commit: 'c1fa51d8' },
   { version: 5, commit: 'c6022d32' },
   { version: 5, commit: '8026985c' },
+  { version: 5, commit: '8ff52d69' },
 ];
 
 /** The release that introduced the version. */

@@ -7,20 +7,29 @@ import type { StandbyInstruction, StandbyReport } from '../records/standby-messa
 import type { Registrar } from '../registry/registrar.js';
 import type { ConnectToMember } from '../standby/registration-link.js';
 import type { ReportStream } from '../standby/report-exchange.js';
+import type { AppCode } from '../state/older-code.js';
 import { Channel } from './channel.js';
 
 export const STANDBY_PATH = '/v1/standby';
 
-/** An earlier release reports no version. */
-export type VersionedReport = StandbyReport & { readonly appVersion?: number };
+/** An earlier release reports no version, or no commands. */
+export interface StandbyCode {
+  readonly appVersion?: number | undefined;
+  readonly commands?: AppCode['commands'];
+}
+export type VersionedReport = StandbyReport & StandbyCode;
 
-export function connectAsStandby(secrets: readonly Uint8Array[], dial: Dial, appVersion: number): ConnectToMember {
+export function connectAsStandby(
+  secrets: readonly Uint8Array[],
+  dial: Dial,
+  { version, commands }: AppCode,
+): ConnectToMember {
   return (peerUrl) => {
     const channel = Channel.dial<VersionedReport, StandbyInstruction>(`${peerUrl}${STANDBY_PATH}`, secrets, dial);
     const messages = on(channel, 'message', { close: ['close'] });
     const stream: ReportStream = {
       async send(report) {
-        if (await channel.opened) channel.send({ ...report, appVersion });
+        if (await channel.opened) channel.send({ ...report, appVersion: version, commands });
       },
       async *[Symbol.asyncIterator]() {
         for await (const [instruction] of messages) yield instruction;
@@ -44,7 +53,7 @@ export function connectAsStandby(secrets: readonly Uint8Array[], dial: Dial, app
 export function serveStandby(
   channel: Channel<StandbyInstruction, VersionedReport>,
   registrar: Registrar,
-  isOutdated: (appVersion: number | undefined) => boolean,
+  isOutdated: (code: StandbyCode) => boolean,
 ): () => void {
   const handler = registrar.open(
     { send: (instruction) => channel.send(instruction), end: () => channel.close('ended') },
@@ -52,12 +61,12 @@ export function serveStandby(
   );
   let last: VersionedReport | undefined;
   const pass = (report: VersionedReport): void => {
-    last = { ...report, standbyOnly: report.standbyOnly || isOutdated(report.appVersion) };
+    last = { ...report, standbyOnly: report.standbyOnly || isOutdated(report) };
     handler.onMessage(last);
   };
   channel.on('message', pass);
   channel.on('close', () => handler.onClose());
   return () => {
-    if (last !== undefined && !last.watch && !last.standbyOnly && isOutdated(last.appVersion)) pass(last);
+    if (last !== undefined && !last.watch && !last.standbyOnly && isOutdated(last)) pass(last);
   };
 }

@@ -23,7 +23,19 @@ export interface ProtocolRange {
   /** Absent before version 3. It is in this field because earlier releases store the field whole. */
   readonly versions?: MemberVersions;
   /** The app that a replica runs. A replica that publishes this takes part in cluster version 6. */
-  readonly app?: { readonly version: number; readonly commands?: readonly string[] };
+  readonly app?: PublishedApp;
+}
+
+interface PublishedApp {
+  /** A `RAISE_VERSION` entry may raise the version this far. */
+  readonly version: number;
+  /** The version of the code, if only a `RESHAPE` entry may raise it. */
+  readonly reshapesTo?: number;
+  readonly commands?: readonly string[];
+  /** The hash of a typed state's fields. A replica that publishes this takes part in cluster version 7. */
+  readonly shape?: string;
+  /** A value in this member's state that a restart would change. */
+  readonly flaw?: { readonly text: string; readonly isHarmful: boolean };
 }
 
 /** The versions of the cluster that a member takes part in. */

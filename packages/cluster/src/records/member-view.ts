@@ -33,6 +33,8 @@ export interface ClusterReport {
   readonly recoveredClusterIds?: readonly string[];
   /** The host's version of its state. This package does not read it. */
   readonly revision?: number;
+  /** The typed commands that a cluster of replicas has used. */
+  readonly commands?: readonly string[] | undefined;
 }
 
 export function isLearner(confState: ConfState, id: number): boolean {

@@ -1,5 +1,6 @@
 /** Takes a user's call to where it is answered, in whatever role the machine has. */
 
+import { randomBytes } from 'node:crypto';
 import type { RolloutQuestion } from '@understudy/membership';
 import { CallChannel } from '../channel/call-channel.js';
 import { toClusterError } from '../channel/to-cluster-error.js';
@@ -11,6 +12,7 @@ import type { ClusterReport } from '../records/member-view.js';
 import { ClusterError, invalidArgument } from '../runtime/errors.js';
 import type { ReplicaState } from '../state/contracts.js';
 import {
+  type CommandHeader,
   encodeEntry,
   encodeIdentified,
   MAX_COMMAND_BYTES,
@@ -43,6 +45,9 @@ export class Calls<State extends ReplicaState> {
   #disconnected = Promise.resolve();
   /** The highest index that an answer has named since the leader changed. */
   #answeredIndex = 0;
+  /** An automatic id is this and a count. */
+  readonly #idPrefix = randomBytes(9).toString('base64');
+  #automaticIds = 0;
 
   constructor(deps: CallsDeps<State>, config: ReplicaConfig) {
     this.#deps = deps;
@@ -50,11 +55,13 @@ export class Calls<State extends ReplicaState> {
     this.#defaultTimeoutMs = 5000 + 2 * config.electionTimeoutMs;
   }
 
-  /** `name` is the function of a state from `defineState`. */
+  /** `name` is the function of a state from `defineState`, whose commands always have an id. */
   propose(command: Uint8Array, options?: ProposeOptions, name?: string): Promise<unknown> {
     const refusal = refuseCommand(command);
     if (refusal !== null) return Promise.reject(refusal);
-    if (options?.id !== undefined) return this.#proposeOnce(command, options.id, name, options);
+    if (name !== undefined) return this.#proposeOnce(command, name, options);
+    // The caller may reuse its buffer before a retry.
+    if (options?.id !== undefined) return this.#proposeOnce(Buffer.from(command), undefined, options);
     const entry = encodeEntry(USER_COMMAND, command);
     return this.retry(options, false, (timeoutMs) => {
       const mode = this.#deps.mode();
@@ -75,7 +82,7 @@ export class Calls<State extends ReplicaState> {
       }
       if (mode?.kind !== 'peer' || !mode.isServing) throw this.#unavailable();
       if (options?.local !== true) await mode.member.node.readBarrier({ timeoutMs });
-      const readable = mode.readable();
+      const readable = options?.local === true ? mode.readable() : mode.readableByThisCode();
       // The query's own error must be neither converted nor retried.
       try {
         return { value: query(readable, mode) };
@@ -138,31 +145,33 @@ export class Calls<State extends ReplicaState> {
   /** Each attempt names an index before all attempts that may still be applied: see `applyIdentified`. */
   async #proposeOnce(
     command: Uint8Array,
-    id: string,
     name: string | undefined,
-    options: CallOptions,
+    options: ProposeOptions | undefined,
   ): Promise<unknown> {
+    const auto = name !== undefined && (options?.id ?? null) === null ? 1 : undefined;
+    const id = auto ? this.#idPrefix + this.#automaticIds++ : options?.id;
     if (typeof id !== 'string' || id === '' || id.length > MAX_NAME_CHARACTERS)
       throw invalidArgument('id', `must be a string of 1 to ${MAX_NAME_CHARACTERS} characters`);
     let inDoubtAfter: number | undefined;
     const attempt = async (leftMs: number): Promise<IdentifiedAnswer> => {
       const mode = this.#deps.mode();
-      const member = mode?.kind === 'peer' && mode.isCurrent ? mode.member : null;
       const after = inDoubtAfter ?? Math.max(this.#answeredIndex, knownIndex(mode));
-      const entry = encodeIdentified({ id, after, name }, command);
+      const header: CommandHeader = { id, after, name, auto };
+      const entry = encodeIdentified(header, command);
       const timeoutMs = Math.min(leftMs, this.#defaultTimeoutMs);
+      const here = mode?.kind === 'peer' && mode.isCurrent ? mode.identified.tryHere(header, entry, timeoutMs) : null;
       let answer: IdentifiedAnswer;
       try {
-        answer = (await (member?.state.hasVersion6
-          ? member.node.propose(entry, { timeoutMs, local: true })
-          : this.#toLeader({ kind: 'propose-once' }, entry, timeoutMs))) as IdentifiedAnswer;
+        answer = (await (here ?? this.#toLeader({ kind: 'propose-once' }, entry, timeoutMs))) as IdentifiedAnswer;
       } catch (cause) {
         const error = toClusterError(cause);
         if (error.code === 'refused')
-          throw new ClusterError('refused', `a command with an id needs all members upgraded: ${error.message}`);
+          throw new ClusterError('refused', `a command with an id needs all members upgraded: ${error.message}`, {
+            reason: 'not-deployed',
+          });
         if (error.outcome === 'unknown') inDoubtAfter = after;
         // The attempt may have been dropped with its connection, or by a leader that failed.
-        const isLost = (error.code === 'timeout' && timeoutMs < leftMs) || (error.code === 'failed' && member === null);
+        const isLost = (error.code === 'timeout' && timeoutMs < leftMs) || (error.code === 'failed' && here === null);
         throw isLost ? new ClusterError('unavailable', error.message, error) : error;
       }
       this.#answeredIndex = Math.max(this.#answeredIndex, answer.index);
@@ -170,8 +179,14 @@ export class Calls<State extends ReplicaState> {
         throw new ClusterError('unavailable', 'this machine is far behind the leader');
       return answer;
     };
-    const timeoutMs = options.timeoutMs ?? IDENTIFIED_ATTEMPTS * this.#defaultTimeoutMs;
-    const answer = await this.retry({ ...options, timeoutMs }, true, attempt);
+    const timeoutMs = options?.timeoutMs ?? IDENTIFIED_ATTEMPTS * this.#defaultTimeoutMs;
+    const answer = await runCall({
+      timeoutMs,
+      signal: options?.signal,
+      isIdempotent: true,
+      attempt,
+      endError: this.#deps.endError,
+    });
     if (answer.kind === 'result') return answer.value;
     throw noResultError(answer, name, inDoubtAfter === undefined ? 'not-applied' : 'unknown');
   }
@@ -221,8 +236,10 @@ function noResultError(
     return new ClusterError(
       'refused',
       `the command ${name} needs all members upgraded: ${answer.memberName} does not have it`,
-      { outcome },
+      { outcome, reason: 'not-deployed' },
     );
+  if (answer.kind === 'other-command')
+    return invalidArgument('id', `it was used for the command ${answer.name}; give ${name} an id of its own`);
   return answer.kind === 'expired'
     ? new ClusterError('timeout', 'the command is not retried, since its id may have been forgotten meanwhile', {
         outcome,

@@ -109,6 +109,8 @@ function whyNoVoterMayStop(
 ): string | null {
   const difference = checks.difference();
   if (difference?.outvoted.length) return `no voter may stop yet: ${difference.text}`;
+  const harm = checks.whyRestartHarms(view.members.flatMap(({ id, answers }) => (answers ? id : [])));
+  if (harm !== null) return `no voter may stop yet: ${harm}`;
   // The check lets a leader through so that it gets clients, which says nothing about stopping a voter.
   const asked = question.memberId === view.leaderId ? { ...question, memberId: 0 } : question;
   const check = checkRollout(view, asked, automation.policy.policy, performance.now());
@@ -122,6 +124,8 @@ function explain({ automation: { executor, policy }, checks, versions }: Leader,
     plan: [
       ...plan(view, policy.policy, performance.now()).explain,
       ...(difference ? [difference.text] : []),
+      ...checks.warnings(),
+      ...checks.rounds.explain(),
       ...versions.explain(),
     ],
     decisions: executor.decisions

@@ -15,6 +15,7 @@ import { MAX_LISTED_SECRETS } from '../peers/secret-proof.js';
 import { invalidArgument } from '../runtime/errors.js';
 import type { Logger } from '../runtime/logger.js';
 import type { ReplicaState, StateFactory } from '../state/contracts.js';
+import { commandNames } from '../state/typed/define-state.js';
 import type { ReplicaPolicy } from './replica.js';
 
 /** Gets the fields of a line and its text; an error is in the field `err`. A pino logger fits, and so does `console`. */
@@ -107,6 +108,8 @@ export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extend
   readonly secrets: readonly [Uint8Array, ...Uint8Array[]];
   readonly state: StateFactory<State>;
   readonly version: number;
+  /** The names of the typed commands. */
+  readonly commands: readonly string[] | undefined;
   readonly restoreFrom: string | null;
   /** `policySettings` without the default size. */
   readonly givenPolicy: ReplicaPolicy;
@@ -168,6 +171,7 @@ export function resolveOptions<State extends ReplicaState>(
     policySettings: { activeSize: DEFAULT_VOTERS, ...givenPolicy },
     givenPolicy,
     version: checkedInteger('version', version, 0),
+    commands: commandNames(storage.state),
     restoreFrom: restoreFrom === undefined ? null : checkedPath('restoreFrom', restoreFrom),
     name: label,
     zone: checkedLabel('zone', zone),

@@ -9,13 +9,14 @@ import { type KnownMembers, readKnownMembers } from '../directory/known-members.
 import { matchLogAndState } from '../directory/log-and-state.js';
 import type { MachineHost, MemberHost } from '../machine/host.js';
 import type { OpenedLog } from '../member/member-log.js';
+import { formatId } from '../records/member-id.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { DirectoryError } from '../runtime/errors.js';
 import { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
 import { MAX_ENTRY_BYTES } from '../state/entries.js';
-import { readVersionFile, refuseOlderCode } from '../state/version-file.js';
-import { newDecider } from './decide-start.js';
+import { readVersionFile, refuseOlderCode } from '../state/older-code.js';
+import { checkCodeWithPeers, newDecider } from './decide-start.js';
 import type { ReplicaConfig } from './options.js';
 import { type ReplicaDeps, ReplicaMember } from './replica-member.js';
 import { restoreMember } from './restore.js';
@@ -53,12 +54,12 @@ export function replicaHost<State extends ReplicaState>(
     newDecider: (found) => newDecider(config, found),
     probeIntervalMs: 2 * heartbeatIntervalMs,
     prepareMember: async () => {
-      refuseOlderCode(config.version, await readVersionFile(dataDirectoryOf(dataDir).state, disk));
+      refuseOlderCode(config, { version: await readVersionFile(dataDirectoryOf(dataDir).state, disk) });
       return memberHost(deps, config);
     },
     prepareStandby: async () => ({
       description: { name, zone, peerUrls: [url], clientUrls: [], standbyOnly: false, join: namedUrls },
-      connect: connectAsStandby(secrets, dial, config.version),
+      connect: connectAsStandby(secrets, dial, config),
       onLeaderChange,
     }),
     onRelease: () => events.emit('status'),
@@ -91,10 +92,14 @@ function memberHost<State extends ReplicaState>(
     openLog: (wal) =>
       openOrRepairLog({
         ...repair,
-        open: (options) => WalLevel.open(wal, options),
+        open: (options) => WalLevel.open(wal, { ...LOG_OPTIONS, ...options }),
         readApplied: () => readDurable(config),
         findKnown: async () => (await readKnownMembers(dataDirectoryOf(dataDir).member, disk)) ?? NOBODY,
       }),
+    checkIds: async ({ clusterId }) => {
+      // A command may have been used for the first time while this member was stopped.
+      if (config.commands !== undefined) await checkCodeWithPeers(config, formatId(clusterId));
+    },
     openState: (log) => openState(repair, config, log),
     nodeSettings: () => ({
       // The transport authenticates every stream, whichever side has dialled.
@@ -115,11 +120,15 @@ function memberHost<State extends ReplicaState>(
 
 async function openState<State extends ReplicaState>(
   repair: LogRepairDeps,
-  { state: factory, dataDir, disk, version }: ReplicaConfig<State>,
+  { state: factory, dataDir, disk, version, commands }: ReplicaConfig<State>,
   opened: OpenedLog,
 ): Promise<ClusterStateMachine<State>> {
   const { memberId } = opened.log.identity;
-  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state, disk, { memberId, version });
+  const state = await ClusterStateMachine.open(factory, dataDirectoryOf(dataDir).state, disk, {
+    memberId,
+    version,
+    commands,
+  });
   try {
     const match = matchLogAndState(opened.log, state.durable);
     if (match.kind === 'log-behind') await refetchLog(repair, opened, state.durable, match.damage);

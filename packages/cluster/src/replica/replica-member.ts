@@ -17,6 +17,7 @@ import type { LocalMember } from '../member/local-member.js';
 import { nameById } from '../member/member-name.js';
 import { type ClusterMember, memberReport } from '../member/start-member.js';
 import { formatId } from '../records/member-id.js';
+import type { ProtocolRange } from '../records/member-record.js';
 import type { StandbyInstruction } from '../records/standby-messages.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { ClusterError } from '../runtime/errors.js';
@@ -27,13 +28,14 @@ import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
 import { type TableCommand, type TableOutcome, tableCommands } from '../tables/table-commands.js';
 import { freshView } from './fresh-view.js';
+import { IdentifiedProposals } from './identified-proposals.js';
 import { answerAsLeader, type LeaderRequest } from './leader-requests.js';
 import type { ReplicaConfig } from './options.js';
 import { warnOfIgnoredPolicy } from './policy-option.js';
 import type { DetailedStatus } from './replica.js';
 import type { ReplicaPort } from './replica-port.js';
 import { StateChecks } from './state-checks.js';
-import { ownApp, Versions } from './versions.js';
+import { Versions } from './versions.js';
 
 export type ReplicaRequest = LeaderRequest | { readonly kind: 'propose' } | { readonly kind: 'propose-once' };
 
@@ -45,6 +47,7 @@ export interface ReplicaDeps {
 type Member<State extends ReplicaState> = ClusterMember<ClusterStateMachine<State>, RaftNode>;
 
 export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member<State>> {
+  readonly identified: IdentifiedProposals;
   readonly #deps: ReplicaDeps;
   readonly #config: ReplicaConfig;
   readonly #local: LocalMember;
@@ -61,7 +64,12 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   constructor(deps: ReplicaDeps, config: ReplicaConfig, start: MemberStart<Member<State>>) {
     const { member } = start;
     const { id, node, state } = member;
-    const local = localMember(member, config);
+    const versions = new Versions(member, config);
+    const checks = new StateChecks(member, versions, config);
+    const local = localMember(member, config, () => {
+      const { flaw } = checks.flaws;
+      return { ...versions.ownApp, ...(flaw && { flaw }) };
+    });
     const commits = { isWriting: () => state.isCommitting, progress: () => state.durable.index };
     super(start, { local, storage: { state: commits } });
     this.#deps = deps;
@@ -69,19 +77,21 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     this.#local = local;
     this.#leadership = new Leadership({ ...local, readBarrier: (limit) => node.readBarrier(limit) });
     this.#identity = start.identity;
-    this.#versions = new Versions(member, config);
-    this.#checks = new StateChecks(member, config);
+    this.#versions = versions;
+    this.#checks = checks;
+    this.identified = new IdentifiedProposals(member, versions);
     this.#committedAtStart = member.log.hardState.commit;
     void this.joined.then(() => {
       this.#hasJoined = true;
       warnOfIgnoredPolicy(config, this.automation.policy);
-      this.#checks.takePart();
+      checks.rounds.takePart();
+      void versions.advance(true);
       if (state.members.list().length > 1) void this.#cutLog();
     });
-    state.on('members', () => void this.#versions.raise());
+    state.on('members', () => void versions.advance(this.#hasJoined));
     start.tasks.every(config.heartbeatIntervalMs, () => {
-      void this.#versions.raise();
-      this.#checks.tick();
+      void versions.advance(this.#hasJoined);
+      checks.tick();
     });
     void this.ended.then(() => {
       for (const channel of this.#channels) channel.close('the member has stopped');
@@ -95,7 +105,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
       memberId: formatId(id),
       clusterReport: () => {
         const report = hasLeft(id, state) ? null : memberReport(member);
-        return report && { ...report, revision: state.appVersion };
+        return report && { ...report, revision: state.appVersion, commands: state.app.requiredCode.commands };
       },
       onUpgrade: (upgrade) => this.#upgrade(upgrade),
     });
@@ -109,7 +119,9 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
 
   /** A member that is still catching up would not apply its own proposal in time. */
   get isCurrent(): boolean {
-    return this.#hasJoined && this.isServing && !this.member.state.isOutvoted && this.#versions.whyRising() === null;
+    return (
+      this.#hasJoined && this.isServing && !this.member.state.isOutvoted && this.#versions.whyCommandsWait() === null
+    );
   }
 
   /** The user's state as it is here. Throws ClusterError if it must not be read. */
@@ -122,6 +134,14 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     return state.readable;
   }
 
+  /** Like `readable`, and also throws while a typed state is about to get the shape that this code expects. */
+  readableByThisCode(): State {
+    const state = this.readable();
+    const waitsFor = this.member.state.typed && this.#versions.whyChanging();
+    if (waitsFor) throw new ClusterError('unavailable', waitsFor);
+    return state;
+  }
+
   /** Resolves if this member leads, and its state has everything that earlier leaders acknowledged. */
   confirmLeadership(): Promise<void> {
     return this.#leadership.confirm();
@@ -130,6 +150,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   status(): DetailedStatus {
     const { id, node, state } = this.member;
     const { lastTerm = 0, lastIndex, commit, applied, pendingProposals } = node.status();
+    const warnings = this.#checks.warnings();
     return {
       role: state.confState.voters.includes(id) ? 'voter' : 'learner',
       isLeader: node.isLeader,
@@ -140,9 +161,10 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
       appliedIndex: applied,
       lag: Math.max(0, commit - applied),
       pendingProposals,
-      lastSaveMs: state.lastSave?.durationMs ?? null,
+      lastSaveMs: state.saves.last?.durationMs ?? null,
       version: state.appVersion,
       difference: this.#checks.difference(),
+      ...(warnings.length > 0 && { warnings }),
     };
   }
 
@@ -158,14 +180,17 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   }
 
   async #propose(kind: 'propose' | 'propose-once', entry: Uint8Array, timeoutMs: number): Promise<unknown> {
-    const { node, state } = this.member;
-    const waitsFor = state.isOutvoted ? this.#waitsFor() : this.#versions.whyRising();
+    this.#checkAcceptsCommands();
+    if (kind === 'propose') return this.member.node.propose(entry, { timeoutMs, local: true });
+    return this.identified.asLeader(entry, timeoutMs, async () => {
+      await this.#leadership.confirm({ timeoutMs });
+      this.#checkAcceptsCommands();
+    });
+  }
+
+  #checkAcceptsCommands(): void {
+    const waitsFor = this.member.state.isOutvoted ? this.#waitsFor() : this.#versions.whyCommandsWait();
     if (waitsFor !== null) throw new ClusterError('unavailable', waitsFor);
-    if (kind === 'propose' || state.hasVersion6) return node.propose(entry, { timeoutMs, local: true });
-    // Only a confirmed leader knows which releases the members run.
-    await this.#leadership.confirm({ timeoutMs });
-    this.#versions.checkIds();
-    return node.propose(entry, { timeoutMs, local: true, leaderTerm: node.term });
   }
 
   async #freshView(timeoutMs: number): Promise<ClusterView> {
@@ -199,7 +224,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     if (this.#identity.secondLeader?.isAhead) return this.#identity.secondLeader.detail;
     if (this.member.state.isOutvoted) return this.#checks.difference()?.text ?? null;
     if (fault !== null) return `this member ${describeFault(fault)}`;
-    if (node.leader !== 0) return this.#hasJoined ? this.#versions.whyRising() : 'this member is catching up';
+    if (node.leader !== 0) return this.#hasJoined ? this.#versions.whyCommandsWait() : 'this member is catching up';
     const causes = peerFaults(this.member).map(
       ({ memberId, cause }) => `; ${nameById(this.member.state, memberId)}: ${cause}`,
     );
@@ -226,7 +251,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     if (!this.isServing) socket.destroy();
     else
       this.#accept<StandbyInstruction, VersionedReport>(upgrade, (channel) => {
-        const checkAgain = serveStandby(channel, this.registrar, (version) => this.#versions.isOutdated(version));
+        const checkAgain = serveStandby(channel, this.registrar, (code) => this.#versions.isOutdated(code));
         node.on('tick', checkAgain);
         channel.on('close', () => node.off('tick', checkAgain));
       });
@@ -279,6 +304,7 @@ function warnWhenGrown({ state, logger }: LocalMember): void {
 function localMember(
   { id, clusterId, node, state }: ClusterMember<MemberState, RaftNode>,
   config: ReplicaConfig,
+  app: () => NonNullable<ProtocolRange['app']>,
 ): LocalMember {
   return {
     id,
@@ -291,7 +317,7 @@ function localMember(
     secrets: config.secrets,
     requiresAuthentication: true,
     header: () => ({ clusterId, memberId: id, raftTerm: node.term, revision: 0 }),
-    protocolRange: () => ({ min: PROTOCOL_MIN, max: PROTOCOL_MAX, app: ownApp(config) }),
+    protocolRange: () => ({ min: PROTOCOL_MIN, max: PROTOCOL_MAX, app: app() }),
     changeTable: (name, request, limit) => {
       const { kind, codec }: TableCommand = tableCommands[name];
       return node.propose(encodeEntry(kind, codec.encode(request)), limit) as Promise<TableOutcome>;

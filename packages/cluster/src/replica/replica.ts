@@ -1,7 +1,7 @@
 /** The handle of a running replica. Every method that waits rejects with ClusterError. */
 import type { PolicySettings } from '@understudy/membership';
 import type { ReplicaState } from '../state/contracts.js';
-import type { Commands } from '../state/define-state.js';
+import type { Commands } from '../state/typed/defined-state.js';
 
 export interface CallOptions {
   /** Default: 5 seconds and two election timeouts. Until then, a call waits for a leader. */
@@ -12,7 +12,7 @@ export interface CallOptions {
 export interface ProposeOptions extends CallOptions {
   /**
    * Names the command, in up to 128 characters. The call is then retried through failovers, for four default timeouts. If
-   * one of the last 50,000 ids is repeated, on any machine, the call returns the first result and applies nothing.
+   * one of your last 50,000 ids is repeated, on any machine, the call returns the first result and applies nothing.
    */
   readonly id?: string;
 }
@@ -104,6 +104,8 @@ export interface DetailedStatus extends ReplicaStatus {
   /** The version of the app's rules in force. */
   readonly version: number;
   readonly difference: StateDifference | null;
+  /** Sentences on values that a restart would change, slow saves, and what is not compared. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 /** An operator's commands. They work on every machine, and the leader refuses those that would endanger the quorum. */
@@ -175,7 +177,7 @@ export interface RunningReplica<State extends ReplicaState = ReplicaState> exten
 export interface TypedReplica<Data, Functions extends Commands<Data>> extends ReplicaCalls<Data> {
   /**
    * Runs the named function on every member, and resolves with a copy of its result. If the function throws, this rejects
-   * with the code `refused`. Without an `id`, the call gets a random one, so it is always retried and applied once.
+   * with the code `refused`. Without an `id`, the call gets an automatic one, so it is always retried and applied once.
    */
   propose<Name extends keyof Functions & string>(
     name: Name,

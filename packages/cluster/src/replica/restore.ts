@@ -15,8 +15,8 @@ import { formatId } from '../records/member-id.js';
 import { ClusterError } from '../runtime/errors.js';
 import { extractSnapshot, kindOf } from '../state/backup-file.js';
 import { CheckpointTables } from '../state/checkpoint.js';
-import { openDatabase } from '../state/open-database.js';
-import { refuseOlderCode, writeVersionFile } from '../state/version-file.js';
+import { writeVersionFile } from '../state/older-code.js';
+import { checkCode, openDatabase } from '../state/open-database.js';
 import type { ReplicaConfig } from './options.js';
 
 /** Resolves with false if there is nothing to restore. */
@@ -53,7 +53,7 @@ export function restoreError(file: string, cause: unknown): ClusterError {
 }
 
 async function restoreState(
-  { state: factory, disk, version }: ReplicaConfig,
+  { state: factory, disk, version, commands }: ReplicaConfig,
   file: string,
   folder: string,
   { bootstrap }: MemberPlan,
@@ -69,7 +69,7 @@ async function restoreState(
     const former = new CheckpointTables(await database.checkpoint());
     const { index, term } = former.loadedAt;
     if (index === 0) throw new Error('the state finds no checkpoint in it, so it may belong to another app');
-    refuseOlderCode(version, former.appVersion);
+    checkCode({ version, commands }, state, former);
     if (former.appVersion > 0) await writeVersionFile(folder, disk, former.appVersion);
     const tables = former.forNewCluster();
     for (const member of bootstrap) tables.members.put(member);

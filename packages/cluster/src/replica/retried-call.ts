@@ -57,8 +57,11 @@ async function retry<Value>(call: RetriedCall<Value>, beganMs: number, first: Cl
   throw error;
 }
 
-function withOutcome({ code, message, cause, voters }: ClusterError, outcome: ClusterError['outcome']): ClusterError {
-  return new ClusterError(code, message, { cause, voters, outcome });
+function withOutcome(
+  { code, message, cause, voters, reason }: ClusterError,
+  outcome: ClusterError['outcome'],
+): ClusterError {
+  return new ClusterError(code, message, { cause, voters, reason, outcome });
 }
 
 function abortError({ reason }: AbortSignal, outcome: ClusterError['outcome']): ClusterError {

@@ -1,6 +1,5 @@
 /** Connects a replica's port, its machine and its calls. */
 
-import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { definedSettings } from '@understudy/membership/internal';
 import { linkSignals } from '@understudy/waiting';
@@ -9,13 +8,9 @@ import { type Machine, runMachine } from '../machine/run-machine.js';
 import type { StandbyMode } from '../machine/standby-mode.js';
 import { ClusterError, invalidArgument } from '../runtime/errors.js';
 import type { ReplicaState } from '../state/contracts.js';
-import {
-  type Commands,
-  DefinedState,
-  isDefinition,
-  type StateDefinition,
-  unwrapResult,
-} from '../state/define-state.js';
+import { unwrapResult } from '../state/typed/command-result.js';
+import { isDefinition, type StateDefinition } from '../state/typed/define-state.js';
+import { type Commands, DefinedState } from '../state/typed/defined-state.js';
 import { copyValue } from '../state/values.js';
 import { Backups } from './backups.js';
 import { Calls } from './calls.js';
@@ -252,8 +247,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
     input: unknown,
     options?: ProposeOptions,
   ): Promise<unknown> {
-    const id = options?.id ?? randomUUID();
-    return unwrapResult(await this.#calls.propose(encode(name, input as never), { ...options, id }, name));
+    return unwrapResult(await this.#calls.propose(encode(name, input as never), options, name));
   }
 
   /** Resolves if the machine is not a member, and may stop. */

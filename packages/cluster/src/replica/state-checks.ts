@@ -1,57 +1,62 @@
-/** One member's part in the `Comparison`: it begins rounds as the leader, reports its digest, and acts on the verdict. */
+/** One member's checks of its state: it runs them, reports what they find, and acts on the verdict of the comparison. */
 
 import type { RaftNode } from '@understudy/raft-node';
 import { nameById } from '../member/member-name.js';
 import type { ClusterMember } from '../member/start-member.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
-import type { ComparisonStep, Digest } from '../state/comparison.js';
-import type { ReplicaState } from '../state/contracts.js';
-import { DefinedState } from '../state/define-state.js';
-import { encodeComparison } from '../state/entries.js';
-import { hashOf } from '../state/values.js';
+import { isBug } from '../state/typed/command-result.js';
+import { MAX_FIELDS } from '../state/typed/walk.js';
+import { DigestRounds } from './digest-rounds.js';
+import { FlawWatch } from './flaw-watch.js';
 import type { ReplicaConfig } from './options.js';
 import type { StateDifference } from './replica.js';
+import type { Versions } from './versions.js';
 
-/** The shorter of these is the time between two rounds, unless digests are slow. */
-const ROUND_MS = 10_000;
-const ROUND_HEARTBEATS = 100;
-/** Digests take at most this share of a member's time. */
-const MAX_SHARE = 0.01;
+/** A warning, or a bug of one command, is logged at most once in this time. */
+const LOG_INTERVAL_MS = 60_000;
+const FLAW_REMEDY = 'See "Repair a value that is not plain data" in the reference';
 
 type Member = ClusterMember<ClusterStateMachine, RaftNode>;
 
 export class StateChecks {
+  readonly rounds: DigestRounds;
+  readonly flaws: FlawWatch;
   readonly #member: Member;
   readonly #config: ReplicaConfig;
-  readonly #warned = new Set<string>();
-  #roundAtMs = performance.now();
-  #digestMs = 0;
+  readonly #versions: Versions;
+  /** When each warning last held, and when each command's bug was last logged. */
+  readonly #seenAtMs = new Map<string, number>();
   #loggedText: string | undefined;
   #isHandingOver = false;
 
-  constructor(member: Member, config: ReplicaConfig) {
+  constructor(member: Member, versions: Versions, config: ReplicaConfig) {
+    this.rounds = new DigestRounds(member, config);
+    this.flaws = new FlawWatch(member.state, config.heartbeatIntervalMs);
     this.#member = member;
+    this.#versions = versions;
     this.#config = config;
-  }
-
-  /** To be called once the member has caught up: older rounds are over, and would only slow down a replay. */
-  takePart(): void {
-    this.#member.state.on('compare', (index) => {
-      const digest = this.#digest();
-      const memberId = this.#member.id;
-      if (digest !== null) queueMicrotask(() => this.#propose({ kind: 'report', index, memberId, ...digest }));
-    });
+    if (member.state.typed !== null) member.state.typed.onThrow = (error, command) => this.#logBug(error, command);
   }
 
   tick(): void {
     const { node, state } = this.#member;
+    this.flaws.tick();
+    this.rounds.tick();
     this.#logVerdict();
-    this.#warnIfSlow('saving the state', state.lastSave?.blockedMs ?? 0);
-    if (!node.isLeader) return;
-    if (state.isOutvoted) void this.#handOver();
-    if (!this.#isRoundDue) return;
-    this.#roundAtMs = performance.now();
-    this.#propose({ kind: 'begin' });
+    for (const [code, text] of this.#findings()) {
+      if (this.#isNews(code)) this.#config.logger.warn({ code }, text);
+      this.#seenAtMs.set(code, performance.now());
+    }
+    if (node.isLeader && state.isOutvoted) void this.#handOver();
+  }
+
+  warnings(): string[] {
+    return this.#findings().map(([, text]) => text);
+  }
+
+  /** Null unless a restart of one of these members would change what commands do. */
+  whyRestartHarms(memberIds: readonly number[]): string | null {
+    return this.#flawsOf(memberIds).find(({ isHarmful }) => isHarmful)?.text ?? null;
   }
 
   difference(): StateDifference | null {
@@ -80,50 +85,43 @@ export class StateChecks {
     return { members: urlsOf(differing), outvoted: urlsOf(outvoted), agreedIndex, isCertain, text };
   }
 
-  get #isRoundDue(): boolean {
-    const { readable, comparison, changedIndex, confState, members, lastSave } = this.#member.state;
-    if (readable === null || methodOf(readable) === null || confState.votersOutgoing.length > 0) return false;
-    // The state may have grown since the last digest.
-    const costMs = Math.max(this.#digestMs, methodOf(readable) === 'serialize' ? (lastSave?.blockedMs ?? 0) : 0);
-    const usualMs = Math.min(ROUND_MS, ROUND_HEARTBEATS * this.#config.heartbeatIntervalMs);
-    if (performance.now() - this.#roundAtMs < Math.max(usualMs, costMs / MAX_SHARE)) return false;
-    return members.list().length > 1 && (changedIndex > comparison.index || comparison.isUnsettled);
+  /** The warnings, each with its code for the log. */
+  #findings(): [code: string, text: string][] {
+    const { id, state } = this.#member;
+    const { electionTimeoutMs } = this.#config;
+    const blockedMs = state.saves.last?.blockedMs ?? 0;
+    const [flaw] = this.#flawsOf([id, ...state.members.list().map((member) => member.id)]);
+    const [skipped] = this.flaws.skipped;
+    const texts = {
+      [state.saves.isUnsavable ? 'cannot-save' : 'not-plain-data']: flaw?.text,
+      'slow-state':
+        blockedMs > electionTimeoutMs / 2 &&
+        `saving the state blocked this member for ${Math.round(blockedMs)} ms, and causes elections from about ${electionTimeoutMs} ms; raise electionTimeoutMs, or keep less in memory`,
+      'no-digest': this.rounds.whyNotCompared(),
+      'large-object':
+        skipped && `${skipped} is not compared or checked, since it has over ${MAX_FIELDS} fields; use a Map`,
+      'missing-fields': this.#versions.whyFieldsAreMissing(),
+    };
+    return Object.entries(texts).flatMap(([code, text]) => (text ? [[code, text]] : []));
   }
 
-  /** Null if the state has none. A faulty `digest` must not stop a member that works. */
-  #digest(): Digest | null {
-    const { readable } = this.#member.state;
-    const method = readable && methodOf(readable);
-    const beganMs = performance.now();
-    this.#roundAtMs = beganMs;
-    if (readable === null || method === null) return null;
-    try {
-      const content = (readable as Record<typeof method, () => unknown>)[method]();
-      if (content instanceof Promise) content.catch(() => undefined);
-      if (typeof content !== 'string' && !(content instanceof Uint8Array))
-        throw new TypeError('it must synchronously return a string or bytes');
-      const basis = JSON.stringify([
-        this.#config.version,
-        readable instanceof DefinedState && hashOf(readable.fields.join()),
-      ]);
-      return { hash: hashOf(content), isExact: method === 'digest', basis };
-    } catch (error) {
-      this.#warnOnce(
-        'no-digest',
-        `this member is not compared with the others, since ${method}() has failed: ${String(error)}`,
-      );
-      return null;
-    } finally {
-      this.#digestMs = performance.now() - beganMs;
-      this.#warnIfSlow(`${method}()`, this.#digestMs);
-    }
+  #flawsOf(memberIds: readonly number[]): { readonly text: string; readonly isHarmful: boolean }[] {
+    const { id: ownId, state } = this.#member;
+    return memberIds.flatMap((id) => {
+      const flaw = id === ownId ? this.flaws.flaw : state.members.get(id)?.protocol?.app?.flaw;
+      return flaw ? { ...flaw, text: `on ${nameById(state, id)}, ${flaw.text}. ${FLAW_REMEDY}` } : [];
+    });
   }
 
-  /** If the step is lost, the member takes part in the next round. */
-  #propose(step: ComparisonStep): void {
-    this.#member.node
-      .propose(encodeComparison(step))
-      .catch((err: unknown) => this.#config.logger.debug({ err }, 'a step of the comparison was lost'));
+  #logBug(error: unknown, command: string): void {
+    const subject = `the command ${command}`;
+    if (!isBug(error) || !this.#isNews(subject)) return;
+    this.#seenAtMs.set(subject, performance.now());
+    this.#config.logger.error({ code: 'command-failed', err: error }, `${subject} has thrown a ${error.name}`);
+  }
+
+  #isNews(subject: string): boolean {
+    return performance.now() - (this.#seenAtMs.get(subject) ?? Number.NEGATIVE_INFINITY) >= LOG_INTERVAL_MS;
   }
 
   #logVerdict(): void {
@@ -155,22 +153,4 @@ export class StateChecks {
       .catch((err: unknown) => this.#config.logger.debug({ err }, 'could not hand over yet'));
     this.#isHandingOver = false;
   }
-
-  #warnIfSlow(work: string, blockedMs: number): void {
-    if (blockedMs <= this.#config.electionTimeoutMs / 2) return;
-    this.#warnOnce(
-      'slow-state',
-      `${work} blocked this member for ${Math.round(blockedMs)} ms, which may cause elections; make it faster, or raise electionTimeoutMs`,
-    );
-  }
-
-  #warnOnce(code: string, text: string): void {
-    if (!this.#warned.has(code)) this.#config.logger.warn({ code }, text);
-    this.#warned.add(code);
-  }
-}
-
-function methodOf(state: ReplicaState): 'digest' | 'serialize' | null {
-  if (typeof state.digest === 'function') return 'digest';
-  return 'commit' in state ? null : 'serialize';
 }

@@ -1,28 +1,32 @@
-/**
- * What depends on the code that the members run: the version of the app's rules, which the leader raises, and cluster
- * version 6, which that and commands with ids need.
- */
+/** What depends on the code that the members run: the version of the app's rules, and the fields of a typed state. */
 
+import { serialize } from 'node:v8';
 import type { RaftNode } from '@understudy/raft-node';
+import type { StandbyCode } from '../channel/standby-channel.js';
 import { nameById } from '../member/member-name.js';
 import type { ClusterMember } from '../member/start-member.js';
 import type { MemberRecord, ProtocolRange } from '../records/member-record.js';
 import { ClusterError } from '../runtime/errors.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
-import { isDefinition } from '../state/define-state.js';
-import { encodeEntry, RAISE_VERSION } from '../state/entries.js';
+import {
+  allHaveShape,
+  codeVersionOf,
+  commonVersion,
+  lacksCommand,
+  lacksVersion7,
+  reshapedMembers,
+} from '../state/deployed-code.js';
+import { encodeEntry, RAISE_VERSION, RESHAPE } from '../state/entries.js';
+import { olderCodeError } from '../state/older-code.js';
+import type { DefinedState, Reshape } from '../state/typed/defined-state.js';
+import { describePaths } from '../state/typed/shape.js';
 import type { ReplicaConfig } from './options.js';
-
-/** What a member publishes about its code. */
-export function ownApp({ version, state }: ReplicaConfig): NonNullable<ProtocolRange['app']> {
-  return isDefinition(state) ? { version, commands: Object.keys(state.commands).sort() } : { version };
-}
 
 export class Versions {
   readonly #node: RaftNode;
   readonly #state: ClusterStateMachine;
   readonly #config: ReplicaConfig;
-  #isRaising = false;
+  #isProposing = false;
 
   constructor({ node, state }: ClusterMember<ClusterStateMachine, RaftNode>, config: ReplicaConfig) {
     this.#node = node;
@@ -30,32 +34,61 @@ export class Versions {
     this.#config = config;
   }
 
-  /** On the leader, raises the app's version if all members run a higher one. Never rejects. */
-  async raise(): Promise<void> {
-    const { isLeader, term: leaderTerm } = this.#node;
-    const { commonAppVersion: version, appVersion, applied } = this.#state;
-    // Before an entry of its own term is applied, a leader may not know that a member was downgraded.
-    if (!isLeader || this.#isRaising || applied.term !== leaderTerm || version <= appVersion) return;
-    const { logger } = this.#config;
-    this.#isRaising = true;
-    try {
-      await this.#node.propose(encodeEntry(RAISE_VERSION, Buffer.from(String(version))), { leaderTerm });
-      if (this.#state.appVersion === version)
-        logger.info({ version }, 'all members run a new version, which is in force now');
-    } catch (err) {
-      logger.debug({ err }, 'could not raise the version yet');
-    }
-    this.#isRaising = false;
+  /** What this member publishes about its code. A leader of an earlier release must not raise past a change of shape. */
+  get ownApp(): NonNullable<ProtocolRange['app']> {
+    const { version, commands } = this.#config;
+    const { typed, appVersion } = this.#state;
+    return {
+      ...(this.#needsReshape ? { version: appVersion, reshapesTo: version } : { version }),
+      ...(commands && { commands }),
+      ...(typed && { shape: typed.shape }),
+    };
   }
 
-  /** Commands wait while the version is about to rise. Otherwise a new cluster would apply its first ones with version 0. */
-  whyRising(): string | null {
+  /**
+   * The leader raises the version if all members run a higher one. Any member that `hasJoined` proposes the fields of its
+   * code, once its version is in force. Never rejects.
+   */
+  async advance(hasJoined: boolean): Promise<void> {
+    const { isLeader, term } = this.#node;
+    const { appVersion, applied, readable } = this.#state;
+    // Before an entry of this term is applied, the state may not show that a member was downgraded.
+    if (this.#isProposing || applied.term !== term || readable === null) return;
+    const version = isLeader ? this.#nextVersion : appVersion;
+    const isRaise = version > appVersion;
+    const entry = isRaise ? this.#raiseEntry(version) : hasJoined && this.#fieldsEntry();
+    if (!entry) return;
+    const { logger } = this.#config;
+    this.#isProposing = true;
+    try {
+      await this.#node.propose(entry, isRaise ? { leaderTerm: term } : {});
+      if (!isRaise) logger.info('the state has the fields of this code now');
+      else if (this.#state.appVersion === version)
+        logger.info({ version }, 'all members run a new version, which is in force now');
+    } catch (err) {
+      logger.debug({ err }, 'could not change the version or the fields yet');
+    }
+    this.#isProposing = false;
+  }
+
+  /** Calls wait for an entry that is about to come, since this code expects its effect. */
+  whyChanging(): string | null {
+    const { appVersion } = this.#state;
+    if (this.#config.version <= appVersion)
+      return this.#areFieldsDue ? 'the fields of the state are being changed' : null;
+    return this.#nextVersion > appVersion ? 'the version is being raised' : null;
+  }
+
+  /** Otherwise a new or restored cluster would apply its first commands with a version that none of its members has. */
+  whyCommandsWait(): string | null {
     const { appVersion, members, confState } = this.#state;
-    if (this.#config.version <= appVersion) return null;
-    const behind = members.list().filter((member) => versionOf(member) <= appVersion);
-    if (behind.length === 0) return 'the version is being raised';
+    const changing = this.whyChanging();
+    if (changing !== null || this.#config.version <= appVersion) return changing;
+    const behind = members.list().filter((member) => codeVersionOf(member) <= appVersion);
     const isNew =
-      appVersion === 0 && behind.every(({ id, protocol }) => protocol === null && confState.voters.includes(id));
+      (appVersion === 0 || this.#needsReshape) &&
+      behind.length > 0 &&
+      behind.every(({ id, protocol }) => protocol === null && confState.voters.includes(id));
     return isNew ? `a new cluster gets its version when all initial members run: ${this.#describe(behind)}` : null;
   }
 
@@ -67,18 +100,45 @@ export class Versions {
     throw new ClusterError(code, this.#describe(lacking));
   }
 
-  /** Whether a machine with this code would fail as a member. An earlier release has no version. */
-  isOutdated(appVersion: number | undefined): boolean {
-    return appVersion === undefined ? this.#state.hasVersion6 : appVersion < this.#state.appVersion;
+  /** Whether a machine with this code would fail as a member. */
+  isOutdated({ appVersion: version, commands }: StandbyCode): boolean {
+    if (version === undefined) return this.#state.hasVersion6;
+    return olderCodeError({ version, commands }, this.#state.app.requiredCode) !== null;
+  }
+
+  /** The members for whose upgrade this command waits. Older code stops by itself, unless its package is older too. */
+  membersWithout(name: string): MemberRecord[] {
+    const { members, app, appVersion } = this.#state;
+    const stops = (member: MemberRecord): boolean =>
+      app.usedCommands.has(name) && codeVersionOf(member) <= appVersion && !lacksVersion7(member);
+    return members.list().filter((member) => lacksCommand(member, name) && !stops(member));
+  }
+
+  /** Null unless this code has nested fields that the state lacks. */
+  whyFieldsAreMissing(): string | null {
+    const awaited = this.#state.typed?.fields.awaited ?? [];
+    if (awaited.length === 0 || this.whyChanging() !== null) return null;
+    const { version } = this.#config;
+    const code = version > this.#state.appVersion ? `version ${version}` : 'this release of @understudy/cluster';
+    return `${describePaths(awaited)} will be added when all members run ${code}`;
   }
 
   explain(): string[] {
-    const { appVersion, members, standbys } = this.#state;
-    const newest = Math.max(...members.list().map(versionOf));
-    const behind = members.list().filter((member) => versionOf(member) < newest);
+    const { appVersion, standbys } = this.#state;
+    const members = this.#state.members.list();
+    const newest = Math.max(...members.map(codeVersionOf));
+    const needs7 = members.some(({ protocol }) => protocol?.app?.reshapesTo !== undefined);
+    const behind = members.filter((member) => codeVersionOf(member) < newest || (needs7 && lacksVersion7(member)));
     const isHeld = newest > appVersion && behind.length > 0;
+    const commands = new Set(members.flatMap(({ protocol }) => protocol?.app?.commands ?? []));
     return [
       ...(isHeld ? [`version ${appVersion} is in force, not yet ${newest}: ${this.#describe(behind)}`] : []),
+      ...[...commands].flatMap((command) => {
+        const names = this.membersWithout(command).map(({ name }) => name);
+        return names.length === 0
+          ? []
+          : `the command ${command} is refused, since it is not deployed on ${names.join(', ')}`;
+      }),
       ...standbys
         .list()
         .flatMap(({ name, standbyOnly }) =>
@@ -87,16 +147,69 @@ export class Versions {
     ];
   }
 
+  /** This code's version needs `migrate` or a nested field. */
+  get #needsReshape(): boolean {
+    const { typed, app, appVersion } = this.#state;
+    const { version } = this.#config;
+    if (typed === null || version <= appVersion) return false;
+    return typed.fields.awaited.length > 0 || (typed.hasMigrate && version > app.shapeVersion);
+  }
+
+  /** The typed state, if all members can apply a `RESHAPE` entry. */
+  get #reshapable(): DefinedState | null {
+    return this.#state.members.list().some(lacksVersion7) ? null : this.#state.typed;
+  }
+
+  /** This member's own record may still be that of its former code. */
+  get #nextVersion(): number {
+    const { members, confState } = this.#state;
+    const all = members.list();
+    const isReshape = this.#reshapable !== null && all.some(({ protocol }) => protocol?.app?.reshapesTo !== undefined);
+    const versions = isReshape ? reshapedMembers(all, confState.voters).map(codeVersionOf) : [commonVersion(all)];
+    return Math.min(this.#config.version, ...versions);
+  }
+
+  get #areFieldsDue(): boolean {
+    const { typed, appVersion } = this.#state;
+    if (typed === null || this.#config.version > appVersion) return false;
+    return (typed.fields.hasAdditions || this.#mayRemove(typed)) && this.#reshapable !== null;
+  }
+
+  #mayRemove({ fields, shape }: DefinedState): boolean {
+    return fields.surplus.length > 0 && allHaveShape(this.#state.members.list(), shape);
+  }
+
+  #raiseEntry(version: number): Uint8Array {
+    const typed = this.#reshapable;
+    if (typed !== null && (typed.fields.hasAdditions || version > commonVersion(this.#state.members.list())))
+      return this.#reshapeEntry(typed, version);
+    return encodeEntry(RAISE_VERSION, Buffer.from(String(version)));
+  }
+
+  #fieldsEntry(): Uint8Array | null {
+    const { typed, appVersion } = this.#state;
+    return typed !== null && this.#areFieldsDue ? this.#reshapeEntry(typed, appVersion) : null;
+  }
+
+  #reshapeEntry(typed: DefinedState, version: number): Uint8Array {
+    const { shape, fields } = typed;
+    // The migration to a later version may still need a field.
+    const removed = version === this.#config.version && this.#mayRemove(typed) ? fields.removals() : [];
+    const request: Reshape = { after: this.#state.applied.index, shape, version, added: fields.additions(), removed };
+    return encodeEntry(RESHAPE, serialize(request));
+  }
+
   #describe(members: readonly MemberRecord[]): string {
-    const describe = ({ id, peerUrls, protocol }: MemberRecord): string => {
+    const describe = (member: MemberRecord): string => {
+      const { id, peerUrls, protocol } = member;
       if (protocol === null) return `the member at ${peerUrls[0]} has not joined yet`;
-      const code = protocol.app ? `version ${protocol.app.version}` : 'an earlier release of @understudy/cluster';
-      return `${nameById(this.#state, id)} runs ${code}`;
+      const isEarlier = protocol.app === undefined || (this.#state.typed !== null && lacksVersion7(member));
+      const code = [
+        protocol.app && `version ${codeVersionOf(member)}`,
+        isEarlier && 'an earlier release of @understudy/cluster',
+      ];
+      return `${nameById(this.#state, id)} runs ${code.filter(Boolean).join(' on ')}`;
     };
     return members.map(describe).join(', ');
   }
-}
-
-function versionOf({ protocol }: MemberRecord): number {
-  return protocol?.app?.version ?? 0;
 }

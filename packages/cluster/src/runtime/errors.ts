@@ -21,7 +21,7 @@ export type ClusterErrorCode =
   | 'overloaded'
   | 'too-large'
   | 'unknown-member'
-  /** The change of members is unsafe or impossible now; the message says why. */
+  /** A typed command has thrown or is not deployed, or a change of members is unsafe; the message says why. */
   | 'refused'
   | 'stopped'
   /** The disk or the state has failed; see `cause`. */
@@ -30,23 +30,28 @@ export type ClusterErrorCode =
 interface ErrorDetails extends ErrorOptions {
   readonly outcome?: 'not-applied' | 'unknown';
   readonly voters?: readonly string[];
+  readonly reason?: 'not-deployed' | undefined;
 }
 
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
   readonly code: ClusterErrorCode;
   /**
-   * `not-applied`: nothing has changed, so a retry is safe. `unknown`: the call may have taken effect, or still may.
+   * `not-applied`: nothing has changed, so a retry is safe; but a typed command that has thrown keeps what it changed
+   * before. `unknown`: the call may have taken effect, or still may.
    */
   readonly outcome: 'not-applied' | 'unknown';
   /** With the code `standby`, the URLs of the voters; otherwise empty. */
   readonly voters: readonly string[];
+  /** With the code `refused`: a member cannot apply this command yet, so retry it when the deploy is complete. */
+  declare readonly reason?: 'not-deployed';
 
   constructor(code: ClusterErrorCode, message: string, details: ErrorDetails = {}) {
     super(message, details);
     this.code = code;
     this.outcome = details.outcome ?? 'not-applied';
     this.voters = details.voters ?? [];
+    if (details.reason !== undefined) this.reason = details.reason;
   }
 }
 

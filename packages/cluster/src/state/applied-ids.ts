@@ -12,8 +12,8 @@ export const MAX_RESULT_CHARACTERS = 8 * 1024 * 1024;
 /** A structured clone begins with the byte 0xff, and no JSON with this character. */
 const CLONE_START = '/';
 
-/** The result is JSON or a structured clone in base64; null if it is not kept. */
-type Row = [id: string, index: number, result: string | null];
+/** The result is JSON or a structured clone in base64; null if it is not kept. `name` is that of a typed command. */
+type Row = [id: string, index: number, result: string | null, name?: string];
 
 export interface SavedIds {
   readonly forgottenIndex: number;
@@ -45,6 +45,10 @@ export class AppliedIds {
     return this.#byId.has(id);
   }
 
+  nameOf(id: string): string | undefined {
+    return this.#byId.get(id)?.[3];
+  }
+
   /** Returns a new copy; null if the result is not kept. */
   resultOf(id: string): { readonly value: unknown } | null {
     const result = this.#byId.get(id)?.[2] ?? null;
@@ -52,8 +56,14 @@ export class AppliedIds {
     return { value: result.startsWith(CLONE_START) ? deserialize(Buffer.from(result, 'base64')) : JSON.parse(result) };
   }
 
-  add(id: string, index: number, result: unknown): void {
-    this.#append([id, index, encodeResult(result)]);
+  add(id: string, index: number, result: unknown, name?: string): void {
+    const text = encodeResult(result);
+    this.#append(name === undefined ? [id, index, text] : [id, index, text, name]);
+  }
+
+  copy(): AppliedIds {
+    const { forgottenIndex, rows } = this.save();
+    return new AppliedIds({ forgottenIndex, rows: rows.map((row) => [...row]) });
   }
 
   save(): SavedIds {

@@ -9,6 +9,8 @@ import { MemberTable } from '../tables/member-table.js';
 import { StandbyTable } from '../tables/standby-table.js';
 import { AppliedIds, type SavedIds } from './applied-ids.js';
 import { Comparison, type SavedComparison } from './comparison.js';
+import { lacksCommand } from './deployed-code.js';
+import type { AppCode } from './older-code.js';
 
 const FORMAT = 1;
 /** Once the state has a version or an id, earlier releases must not open it. */
@@ -20,10 +22,13 @@ interface Checkpoint {
   readonly meta: SnapshotMeta;
   /** Key and value of each row, in base64. */
   readonly rows: readonly [string, string][];
-  /** Earlier releases ignore it. */
-  readonly comparison?: SavedComparison;
   readonly appVersion?: number;
   readonly ids?: SavedIds;
+  // A release that does not know the following fields may drop them.
+  readonly comparison?: SavedComparison;
+  readonly firstVersion?: number;
+  readonly chosenIds?: SavedIds | undefined;
+  readonly usedCommands?: readonly string[];
 }
 
 const EMPTY: Checkpoint = { meta: { index: 0, term: 0, confState: EMPTY_CONF_STATE }, rows: [] };
@@ -36,17 +41,28 @@ export class CheckpointTables implements ClusterTables {
   readonly ids: AppliedIds;
   /** The version of the app's rules in force. It never falls. */
   appVersion: number;
+  /** The version of the code that created the state. */
+  readonly firstVersion: number;
+  /**
+   * The ids that callers chose; null while `ids` has no others. Members know this and `usedCommands` since their own
+   * upgrade, so both may decide what is proposed, but never what is applied.
+   */
+  chosenIds: AppliedIds | null;
+  readonly usedCommands: Set<string>;
   /** The position of the checkpoint from which the tables were loaded. */
   readonly loadedAt: SnapshotMeta;
   readonly #rows: Map<string, string>;
 
-  constructor(checkpoint: Uint8Array | null) {
+  constructor(checkpoint: Uint8Array | null, codeVersion = 0) {
     const format = checkpoint?.[0] === FORMAT ? FORMAT : FORMAT_SINCE_VERSION_6;
     const saved = checkpoint ? (readVersioned(checkpoint, format, 'the checkpoint') as Checkpoint) : EMPTY;
     const { meta, rows } = saved;
     this.comparison = new Comparison(saved.comparison);
     this.ids = new AppliedIds(saved.ids);
     this.appVersion = saved.appVersion ?? 0;
+    this.firstVersion = checkpoint ? (saved.firstVersion ?? 0) : codeVersion;
+    this.chosenIds = saved.chosenIds ? new AppliedIds(saved.chosenIds) : null;
+    this.usedCommands = new Set(saved.usedCommands);
     this.loadedAt = meta;
     this.#rows = new Map(rows);
     this.ladder.raiseVersion(CLUSTER_VERSION);
@@ -59,20 +75,40 @@ export class CheckpointTables implements ClusterTables {
     return this.appVersion > 0 || !this.ids.isEmpty;
   }
 
+  get requiredCode(): AppCode {
+    return { version: this.appVersion, commands: [...this.usedCommands] };
+  }
+
+  /** The version whose shape the state has. */
+  get shapeVersion(): number {
+    return Math.max(this.appVersion, this.firstVersion);
+  }
+
+  /** A command that the new code lacks is retired. */
+  raiseVersion(version: number): void {
+    this.appVersion = version;
+    for (const name of this.usedCommands)
+      if (this.members.list().some((member) => lacksCommand(member, name))) this.usedCommands.delete(name);
+  }
+
   encode(meta: SnapshotMeta): Uint8Array {
     for (const write of [this.members, this.ladder, this.standbys].flatMap((table) => table.takeWrites())) {
       if (write.type === 'put') this.#rows.set(base64(write.key), base64(write.value));
       else this.#rows.delete(base64(write.key));
     }
-    const saved: Checkpoint = { meta, rows: [...this.#rows], comparison: this.comparison.save() };
-    if (!this.hasVersion6) return withVersion(FORMAT, saved);
-    return withVersion(FORMAT_SINCE_VERSION_6, { ...saved, appVersion: this.appVersion, ids: this.ids.save() });
+    const saved: Checkpoint = { meta, rows: [...this.#rows], comparison: this.comparison.save(), ...this.#saveApp() };
+    return withVersion(this.hasVersion6 ? FORMAT_SINCE_VERSION_6 : FORMAT, saved);
   }
 
   /** Keeps what belongs to the app, and nothing about machines or the policy. */
   forNewCluster(): CheckpointTables {
-    const saved: Checkpoint = { ...EMPTY, appVersion: this.appVersion, ids: this.ids.save() };
+    const saved: Checkpoint = { ...EMPTY, ...this.#saveApp() };
     return new CheckpointTables(withVersion(FORMAT_SINCE_VERSION_6, saved));
+  }
+
+  #saveApp(): Omit<Checkpoint, 'meta' | 'rows'> {
+    const { appVersion, firstVersion, ids, chosenIds, usedCommands } = this;
+    return { appVersion, firstVersion, ids: ids.save(), chosenIds: chosenIds?.save(), usedCommands: [...usedCommands] };
   }
 
   #load(row: StoreRecord): void {

@@ -18,18 +18,19 @@ import { type TableCommand, tableCommands } from '../tables/table-commands.js';
 import { CheckpointTables } from './checkpoint.js';
 import type { Comparison, ComparisonStep } from './comparison.js';
 import type { DatabaseState, ReplicaState, StateFactory } from './contracts.js';
-import { decodeIdentified, IDENTIFIED_COMMAND, RAISE_VERSION, USER_COMMAND } from './entries.js';
+import { allHaveShape, codeVersionOf, commonVersion, reshapedMembers } from './deployed-code.js';
+import { decodeIdentified, IDENTIFIED_COMMAND, RAISE_VERSION, RESHAPE, USER_COMMAND } from './entries.js';
 import { applyIdentified } from './identified-command.js';
 import { MemoryDatabase } from './memory-database.js';
-import { type OpenedState, openDatabase } from './open-database.js';
+import { type AppCode, MissingCommandError, refuseOlderCode, writeVersionFile } from './older-code.js';
+import { checkCode, type OpenedState, openDatabase } from './open-database.js';
+import { SaveSchedule } from './save-schedule.js';
 import { SnapshotFiles } from './snapshot-files.js';
+import { DefinedState, type Reshape, UnsavableError } from './typed/defined-state.js';
+import { decodeValue } from './typed/encoding.js';
 import { copyValue } from './values.js';
-import { refuseOlderCode, writeVersionFile } from './version-file.js';
 
 const BY_KIND = new Map<number, TableCommand>(Object.values(tableCommands).map((command) => [command.kind, command]));
-
-/** About what the log stores for an entry beside its command. */
-const ENTRY_OVERHEAD_BYTES = 32;
 
 type Events = Record<keyof ClusterTables, []> & {
   failure: [Error];
@@ -37,16 +38,18 @@ type Events = Record<keyof ClusterTables, []> & {
   changed: [];
   /** Emitted while the state is that of this index, which the members compare. */
   compare: [index: number];
+  /** The same for each further part of a typed state's digest. */
+  'next-part': [];
+  /** A snapshot or a change of fields has replaced objects of the state. */
+  replaced: [];
 };
 
-interface Owner {
+interface Owner extends AppCode {
   readonly memberId: number;
-  /** The version of the app's code. */
-  readonly version: number;
 }
 
 /** For work on a stopped member, which applies no command. */
-const NO_OWNER: Owner = { memberId: 0, version: Number.POSITIVE_INFINITY };
+const NO_OWNER: Owner = { memberId: 0, version: 0 };
 
 interface StateParts<State> extends OpenedState<State> {
   readonly owner: Owner;
@@ -63,8 +66,9 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   applied: SnapshotMeta;
   /** For the check of the disk. */
   isCommitting = false;
-  /** How long the last commit took, and how long it blocked the event loop; null before the first. */
-  lastSave: { readonly durationMs: number; readonly blockedMs: number } | null = null;
+  readonly saves = new SaveSchedule();
+  /** The user's state, if it comes from `defineState`. */
+  readonly typed: DefinedState | null;
   /** The last entry that changed the user's state or a member. */
   changedIndex = 0;
   readonly #owner: Owner;
@@ -75,8 +79,6 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   #tables: CheckpointTables;
   /** Never rejects. */
   #queue: Promise<unknown> = Promise.resolve();
-  /** The size of the entries since the last commit began; Infinity if the next start should find one of them applied. */
-  #unsavedBytes = 0;
   #isInstalling = false;
   #isClosed = false;
   /** Set once the user's state may not match `applied`. It is never committed or read again. */
@@ -87,6 +89,7 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     this.#owner = owner;
     this.#markVersion = markVersion;
     this.#state = state;
+    this.typed = state instanceof DefinedState ? state : null;
     this.#database = database;
     this.#snapshots = snapshots;
     this.#tables = tables;
@@ -103,8 +106,8 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     const snapshots = await SnapshotFiles.open(join(folder, 'snapshots'), disk);
     const opened = await openDatabase(factory, join(folder, 'data'), disk);
     try {
-      const tables = new CheckpointTables(await opened.database.checkpoint());
-      refuseOlderCode(owner.version, tables.appVersion);
+      const tables = new CheckpointTables(await opened.database.checkpoint(), owner.version);
+      if (owner !== NO_OWNER) checkCode(owner, opened.state, tables);
       const markVersion = (version: number): Promise<void> => writeVersionFile(folder, disk, version);
       return new ClusterStateMachine({ ...opened, snapshots, owner, markVersion }, tables);
     } catch (error) {
@@ -133,10 +136,8 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     return this.#tables.appVersion;
   }
 
-  /** The highest version of the app that every member has published. */
-  get commonAppVersion(): number {
-    const versions = this.members.list().map(({ protocol }) => protocol?.app?.version ?? 0);
-    return versions.length === 0 ? 0 : Math.min(...versions);
+  get app(): Readonly<Pick<CheckpointTables, 'requiredCode' | 'shapeVersion' | 'usedCommands' | 'ids' | 'chosenIds'>> {
+    return this.#tables;
   }
 
   get hasVersion6(): boolean {
@@ -163,12 +164,13 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
 
   apply({ index, term, data, local }: Command<unknown>): unknown {
     const kind = data[data.length - 1] as number;
-    // A copy, since the log keeps the entry. It comes from Node's pool: the allocator would cost more than the rest.
-    const request = Buffer.allocUnsafe(data.length - 1);
-    request.set(data.subarray(0, -1));
-    this.#unsavedBytes += data.length + ENTRY_OVERHEAD_BYTES;
+    const view = Buffer.from(data.buffer, data.byteOffset, data.length - 1);
+    // The log keeps the entry, and a user's `apply` may change its bytes.
+    const request = this.typed === null ? Buffer.from(view) : view;
+    this.saves.onEntry(data.length);
     try {
       if (kind === RAISE_VERSION) return this.#raiseVersion(Number(request.toString()));
+      if (kind === RESHAPE) return this.#reshape(decodeValue(request), index);
       if (kind !== USER_COMMAND && kind !== IDENTIFIED_COMMAND) return this.#changeTable(kind, request, index, term);
       const result = kind === USER_COMMAND ? this.#applyCommand(index, request) : this.#applyIdentified(index, request);
       return local === undefined ? result : this.#forCaller(result);
@@ -189,13 +191,15 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     this.emit('changed');
   }
 
-  /** A save of a state in memory costs its whole size, and the log is durable meanwhile. */
   isFlushDue(): boolean {
-    return !(this.#database instanceof MemoryDatabase) || this.#unsavedBytes >= this.#database.savedBytes;
+    const hasChanged = this.changedIndex > this.durable.index;
+    return !(this.#database instanceof MemoryDatabase) || this.saves.isDue(this.#database.savedBytes, hasChanged);
   }
 
+  /** While the state cannot be saved, `durable` stays, and so the log keeps all later entries. */
   flush(done: (error: Error | null, durable: SnapshotMeta | null) => void): void {
-    this.#enqueue(() => this.#commit(), done);
+    const keepLog = (error: unknown) => (error instanceof UnsavableError ? this.durable : Promise.reject(error));
+    this.#enqueue(() => this.#commit().catch(keepLog), done);
   }
 
   openSnapshot(done: (error: Error | null, snapshot: StateSnapshot | null) => void): void {
@@ -236,6 +240,7 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
       if (result instanceof Promise) throw new TypeError('apply must be synchronous, but returned a promise');
       return result;
     } catch (cause) {
+      if (cause instanceof MissingCommandError) throw cause;
       const text = `apply failed at index ${index}: ${cause instanceof Error ? cause.message : String(cause)}`;
       throw new ClusterError('failed', text, { cause, outcome: 'unknown' });
     }
@@ -260,13 +265,29 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
 
   #raiseVersion(version: number): void {
     // A member may have been added or downgraded since the leader proposed this.
-    if (version <= this.appVersion || version > this.commonAppVersion) return;
+    if (version > this.appVersion && version <= commonVersion(this.members.list())) this.#enterVersion(version);
+  }
+
+  #reshape(request: Reshape, index: number): void {
+    const { version, shape } = request;
+    const { appVersion, shapeVersion } = this.#tables;
+    const members = reshapedMembers(this.members.list(), this.confState.voters);
+    if (version < appVersion || (version > appVersion && members.some((one) => codeVersionOf(one) < version))) return;
+    if (version > appVersion) this.#enterVersion(version);
+    this.typed?.reshape(allHaveShape(members, shape) ? request : { ...request, removed: [] }, index, shapeVersion);
+    this.changedIndex = index;
+    // An earlier release can open the directory again once this entry is saved.
+    this.saves.hasten();
+    this.emit('replaced');
+  }
+
+  #enterVersion(version: number): void {
     this.#enqueue(
       () => this.#markVersion(version),
       (error) => error && this.emit('failure', error),
     );
-    refuseOlderCode(this.#owner.version, version);
-    this.#tables.appVersion = version;
+    refuseOlderCode(this.#owner, { version });
+    this.#tables.raiseVersion(version);
   }
 
   #changeTable(kind: number, bytes: Uint8Array, index: number, term: number): unknown {
@@ -275,11 +296,12 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
       throw new Error(`the log has a command of kind ${kind}, which this release does not know`);
     const request = command.codec.decode(bytes);
     if ('comparison' in request) return this.#compare(request.comparison as ComparisonStep, index);
+    if ('nextPart' in request) return this.emit('next-part');
     this.#announce(command.table);
     const outcome = command.apply(request, this.#tables, { term });
     if (command.table === 'members') this.#membersChanged(index);
     // The identity check of a start asks the machines that the saved tables name.
-    if (command.table !== 'ladder') this.#unsavedBytes = Number.POSITIVE_INFINITY;
+    if (command.table !== 'ladder') this.saves.hasten();
     return outcome;
   }
 
@@ -317,17 +339,14 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     if (this.#failure !== null) throw this.#failure;
     const meta = this.applied;
     this.isCommitting = true;
-    this.#unsavedBytes = 0;
-    const beganMs = performance.now();
     try {
-      const committed = this.#database.commit(this.#tables.encode(meta));
-      const blockedMs = performance.now() - beganMs;
-      await committed;
-      this.lastSave = { durationMs: performance.now() - beganMs, blockedMs };
+      await this.saves.run(() => this.#database.commit(this.#tables.encode(meta)));
       this.durable = meta;
       return meta;
     } catch (error) {
-      throw this.#failed(error);
+      if (!(error instanceof UnsavableError)) throw this.#failed(error);
+      this.saves.isUnsavable = true;
+      throw error;
     } finally {
       this.isCommitting = false;
     }
@@ -343,7 +362,8 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
       if (index !== meta.index)
         throw new Error(`after the install of snapshot ${meta.index}, the checkpoint is that of index ${index}`);
       if (tables.appVersion > 0) await this.#markVersion(tables.appVersion);
-      refuseOlderCode(this.#owner.version, tables.appVersion);
+      checkCode(this.#owner, this.#state, tables);
+      this.emit('replaced');
       this.#tables = tables;
       this.durable = tables.loadedAt;
       this.applied = tables.loadedAt;

@@ -63,6 +63,13 @@ export class Comparison {
     return this.#round.reports.some((own) => this.#comparableTo(own).some(({ hash }) => hash !== own.hash));
   }
 
+  /** The members whose digests of the latest round could be compared with no other, although others have reported. */
+  get incomparableIds(): number[] {
+    const { reports, voters } = this.#round;
+    if (reports.length < Math.max(voters.length, 2)) return [];
+    return reports.flatMap((own) => (this.#comparableTo(own).length === 1 ? own.memberId : []));
+  }
+
   isOutvoted(memberId: number): boolean {
     return this.#standings.get(memberId)?.verdict === 'outvoted';
   }

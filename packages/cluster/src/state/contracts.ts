@@ -12,7 +12,7 @@ export interface LoggedCommand {
   readonly version?: number;
 }
 
-/** A state that fits in memory. All of it is written to disk whenever the log has grown by its size. */
+/** A state that fits in memory. All of it is written to disk soon after a change. */
 export interface MemoryState<Result = unknown> {
   /**
    * Must be synchronous and deterministic. For an invalid command, return a result that says so: a throw stops every

@@ -8,6 +8,8 @@ export const USER_COMMAND = 0;
 export const IDENTIFIED_COMMAND = 128;
 /** Since cluster version 6: the new version of the app, in decimal. */
 export const RAISE_VERSION = 129;
+/** Since cluster version 7: a `Reshape` of a typed state, as a structured clone. */
+export const RESHAPE = 130;
 
 export const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
 export const MAX_NAME_CHARACTERS = 128;
@@ -18,8 +20,12 @@ export interface CommandHeader {
   readonly id: string;
   /** No attempt of this call is in the log at or before this index. */
   readonly after: number;
-  /** The function of a state from `defineState`. */
+  /** The function of a state from `defineState`. The command is refused if a member lacks that. */
   readonly name?: string | undefined;
+  /** Stands in for `name` if only members with older code lack the function. No release then refuses the command. */
+  readonly usedName?: string | undefined;
+  /** The library has chosen the id. */
+  readonly auto?: 1 | undefined;
 }
 
 export function encodeEntry(kind: number, request: Uint8Array): Uint8Array {
@@ -48,8 +54,8 @@ export function decodeIdentified(request: Buffer): { readonly header: CommandHea
  * Earlier releases read this as the end of a drain of no member, which changes nothing. So members are compared at every
  * cluster version, and that rules out no downgrade.
  */
-export function encodeComparison(comparison: ComparisonStep): Uint8Array {
+export function encodeComparison(step: ComparisonStep | 'next-part'): Uint8Array {
   const { kind, codec } = tableCommands.setDrain;
-  const request = { id: 0, draining: false, comparison };
+  const request = { id: 0, draining: false, ...(step === 'next-part' ? { nextPart: true } : { comparison: step }) };
   return encodeEntry(kind, codec.encode(request));
 }

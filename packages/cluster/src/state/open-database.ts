@@ -3,8 +3,11 @@
 import { types } from 'node:util';
 import type { Disk } from '@understudy/store';
 import { invalidArgument } from '../runtime/errors.js';
+import type { CheckpointTables } from './checkpoint.js';
 import type { DatabaseState, ReplicaState, StateFactory } from './contracts.js';
 import { MemoryDatabase } from './memory-database.js';
+import { type AppCode, refuseOlderCode } from './older-code.js';
+import { DefinedState } from './typed/defined-state.js';
 
 const MEMORY_METHODS = ['apply', 'serialize', 'restore'];
 const DATABASE_METHODS = ['apply', 'commit', 'checkpoint', 'backup', 'install', 'close'];
@@ -23,7 +26,14 @@ export async function openDatabase<State extends ReplicaState>(
   await disk.makeFolder(directory);
   const state = await factory(directory);
   checkMethods(Object(state));
+  if (state instanceof DefinedState) state.followsLog = true;
   return { state, database: 'commit' in state ? state : await MemoryDatabase.open(state, directory, disk) };
+}
+
+/** Throws `invalid-argument` unless this code can take over the state. */
+export function checkCode(code: AppCode, state: ReplicaState, tables: CheckpointTables): void {
+  refuseOlderCode(code, tables.requiredCode);
+  if (state instanceof DefinedState) state.checkUpgrade(tables.shapeVersion, code.version);
 }
 
 function checkMethods(state: Record<string, unknown>): void {

@@ -8,6 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { DatabaseState, ReplicaState } from '../state/contracts.js';
 import { MemoryDatabase } from '../state/memory-database.js';
+import { DefinedState } from '../state/typed/defined-state.js';
 import { hashOf } from '../state/values.js';
 import { type CrashImage, takeImage, writeImage } from './crash-image.js';
 
@@ -90,6 +91,11 @@ export class TestedDatabase {
     this.#directory = directory;
     this.#state = state;
     this.#database = database;
+  }
+
+  /** Null unless the state comes from `defineState`. */
+  get typed(): DefinedState | null {
+    return this.#state instanceof DefinedState ? this.#state : null;
   }
 
   /** Applies the commands with these numbers, at indexes with gaps, and returns their results. */

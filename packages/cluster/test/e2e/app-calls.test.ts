@@ -1,11 +1,13 @@
 // The calls that spare an app its own glue.
+
 import { once } from 'node:events';
 import { RaftNode, RaftNodeError } from '@understudy/raft-node';
 import { expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
-import { defineState } from '../../src/index.js';
+import { defineState, type RunningReplica } from '../../src/index.js';
+import { MAX_IDS } from '../../src/state/applied-ids.js';
 import { IDENTIFIED_COMMAND } from '../../src/state/entries.js';
 import { balanceAt, bank, leaderOf, PATIENT, startBank, startBanks } from '../bank.js';
-import { machines, PATIENCE } from '../machines.js';
+import { machines, PATIENCE, type Words } from '../machines.js';
 
 const ALONE = { policy: { activeSize: 1 } };
 
@@ -27,6 +29,9 @@ it("a result is the caller's own value at its command, and an id is applied once
       cause: { name: 'RangeError', code: 'NEGATIVE' },
     });
   }
+  await expect(standby.propose('gamble', undefined, { id: 'once' })).rejects.toThrow(
+    'was used for the command deposit',
+  );
   await expect(voter.propose('toString' as 'gamble')).rejects.toThrow('must be one of deposit, gamble');
   await expect(voter.propose('deposit', 1, { id: '' })).rejects.toThrow('id: must be a string');
   expect(await balanceAt(voter)).toBe(17);
@@ -48,6 +53,29 @@ it('a command whose answer is lost is retried, and applied once', async () => {
   });
   onTestFinished(() => spy.mockRestore());
   expect([await replica.propose('deposit', 5), attempts, await balanceAt(replica)]).toEqual([{ balance: 5 }, 3, 5]);
+});
+
+it("automatic ids do not displace a caller's own, also after a restart", { tags: ['slow'] }, async () => {
+  const [a, b] = await machines(1);
+  const options = { ...ALONE, snapshotEntries: 10_000 };
+  const [voter, standby] = await startBanks([a, b], options);
+  await voter.propose('deposit', 10, { id: 'payment' });
+  for (let sent = 0; sent <= MAX_IDS; sent += 1000)
+    await Promise.all(Array.from({ length: 1000 }, () => voter.propose('deposit', 0)));
+  await voter.stop();
+  for (const replica of [await startBank(a, options), standby])
+    expect(await replica.propose('deposit', 10, { id: 'payment' })).toEqual({ balance: 10 });
+});
+
+it('a retry sends the bytes of its call, although the caller has reused the buffer', async () => {
+  const [a, b] = await machines(2);
+  const replica = (await a.start()).replica as RunningReplica<Words>;
+  const buffer = Buffer.from('a');
+  const proposed = replica.propose(buffer, { ...PATIENT, id: 'first' });
+  buffer.write('b');
+  await b.start();
+  await proposed;
+  expect(await a.words()).toEqual(['a']);
 });
 
 it('a watch yields the latest value when it has changed, and ends with its signal or the replica', async () => {
@@ -124,6 +152,7 @@ it('a new command is refused until every member has it', { tags: ['slow'] }, asy
   const [upgraded, old] = await Promise.all([startBank(a), startBank(b, { state: older })]);
   await expect(upgraded.propose('gamble')).rejects.toMatchObject({
     code: 'refused',
+    reason: 'not-deployed',
     message: expect.stringContaining('needs all members upgraded'),
   });
   expect([await balanceAt(upgraded), await balanceAt(old)]).toEqual([0, 0]);

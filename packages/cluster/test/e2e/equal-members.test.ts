@@ -1,4 +1,5 @@
 // How members stay equal: they join from a copy, follow one version of the rules, and compare their states.
+import { pbkdf2Sync } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -105,4 +106,19 @@ it('an equal state that is serialized differently is not acted upon', { tags: ['
     .poll(() => (a.replica as RunningReplica<Words>).status(), PATIENCE)
     .toMatchObject({ waitsFor: null, difference: { members: [a.url], outvoted: [], isCertain: false } });
   expect(await a.words()).toEqual(['word']);
+});
+
+it('a slow digest is suspended, and the status says so', { tags: ['slow'] }, async () => {
+  class Slow extends Words {
+    digest(): string {
+      for (const before = process.cpuUsage(); process.cpuUsage(before).user < 500_000; )
+        pbkdf2Sync('', '', 1000, 8, 'sha1');
+      return this.list.join();
+    }
+  }
+  const [a, b] = await machines(2);
+  await startAll([a, b], { ...BRISK, state: () => new Slow() });
+  await expect
+    .poll(() => (a.replica as RunningReplica<Words>).status().warnings?.[0], PATIENCE)
+    .toMatch('is not compared');
 });

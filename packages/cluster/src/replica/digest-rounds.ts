@@ -1,0 +1,192 @@
+/**
+ * One member's digests for the `Comparison`, and the leader's pace of the rounds. All members compute at the same entry, so
+ * none may take long: a typed state is covered in parts, and a slow digest of the user's is suspended.
+ */
+
+import type { RaftNode } from '@understudy/raft-node';
+import { nameById } from '../member/member-name.js';
+import type { ClusterMember } from '../member/start-member.js';
+import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
+import type { ComparisonStep } from '../state/comparison.js';
+import type { ReplicaState } from '../state/contracts.js';
+import { lacksVersion7 } from '../state/deployed-code.js';
+import { encodeComparison } from '../state/entries.js';
+import type { PartialDigest } from '../state/typed/digest.js';
+import { hashOf } from '../state/values.js';
+import type { ReplicaConfig } from './options.js';
+
+/** The shorter of these is the time between two rounds, unless digests are slow. */
+const ROUND_MS = 10_000;
+const ROUND_HEARTBEATS = 100;
+/** The shares of a member's time that the user's digests may take, and the parts of a round. */
+const MAX_SHARE = 0.01;
+const MAX_SHARE_OF_PARTS = 0.1;
+/** A follower asks for the next part itself after this long, since the leader's state may be smaller. */
+const FOLLOWER_WAITS_HEARTBEATS = 5;
+const SUSPENDED_MS = 3_600_000;
+
+type Member = ClusterMember<ClusterStateMachine, RaftNode>;
+type Method = 'digest' | 'serialize';
+
+export class DigestRounds {
+  readonly #member: Member;
+  readonly #config: ReplicaConfig;
+  /** When the latest step was proposed or applied, and what it cost. */
+  #stepAtMs = performance.now();
+  #stepMs = 0;
+  #isProposing = false;
+  #partial: PartialDigest | null = null;
+  #failure: string | null = null;
+  #suspendedUntilMs = 0;
+
+  constructor(member: Member, config: ReplicaConfig) {
+    this.#member = member;
+    this.#config = config;
+  }
+
+  /** To be called once the member has caught up: older rounds are over, and would only slow down a replay. */
+  takePart(): void {
+    this.#member.state
+      .on('compare', () => this.#step(() => this.#begin()))
+      .on('next-part', () => this.#step(() => this.#addPart()))
+      .on('replaced', () => {
+        this.#partial = null;
+      });
+  }
+
+  tick(): void {
+    const step =
+      this.#partial === null ? this.#isRoundDue && ({ kind: 'begin' } as const) : this.#isPartDue && 'next-part';
+    if (step === false || this.#isProposing) return;
+    this.#stepAtMs = performance.now();
+    this.#isProposing = true;
+    void this.#propose(step).then(() => {
+      this.#isProposing = false;
+    });
+  }
+
+  /** Null if this member computes digests, or its state has none. */
+  whyNotCompared(): string | null {
+    const cause = this.#failure ?? this.#whySuspended();
+    return cause && `this member is not compared with the others, since ${cause}`;
+  }
+
+  /** What is usual during a deploy. */
+  explain(): string[] {
+    const { state } = this.#member;
+    if (this.#hasEarlierRelease)
+      return ['the states are not compared while a member runs an earlier release of @understudy/cluster'];
+    const names = state.comparison.incomparableIds.map((id) => nameById(state, id)).sort();
+    return names.length === 0
+      ? []
+      : [`not compared in the last round, for other code or other shared objects: ${names.join(', ')}`];
+  }
+
+  /** Such a member would compute a whole digest at the pace of parts. */
+  get #hasEarlierRelease(): boolean {
+    const { typed, members } = this.#member.state;
+    return typed !== null && members.list().some(lacksVersion7);
+  }
+
+  get #method(): Method | null {
+    const { readable } = this.#member.state;
+    return readable && methodOf(readable);
+  }
+
+  /** A very short heartbeat does not make a short pause harmful. */
+  get #maxPauseMs(): number {
+    return Math.max(this.#config.heartbeatIntervalMs, this.#config.electionTimeoutMs / 10);
+  }
+
+  /** What the next `serialize()` will cost, although the state may have grown since the last round. */
+  get #saveMs(): number {
+    return this.#method === 'serialize' ? (this.#member.state.saves.last?.blockedMs ?? 0) : 0;
+  }
+
+  #whySuspended(): string | null {
+    if (performance.now() >= this.#suspendedUntilMs && this.#saveMs <= 2 * this.#maxPauseMs) return null;
+    return `${this.#method}() takes more than ${this.#maxPauseMs} ms; let apply maintain a value that digest() returns`;
+  }
+
+  get #isPartDue(): boolean {
+    const waitMs = this.#member.node.isLeader ? 0 : FOLLOWER_WAITS_HEARTBEATS * this.#config.heartbeatIntervalMs;
+    return performance.now() - this.#stepAtMs >= waitMs + this.#stepMs / MAX_SHARE_OF_PARTS;
+  }
+
+  get #isRoundDue(): boolean {
+    const { comparison, changedIndex, confState, members } = this.#member.state;
+    if (!this.#member.node.isLeader || this.#method === null || confState.votersOutgoing.length > 0) return false;
+    const usualMs = Math.min(ROUND_MS, ROUND_HEARTBEATS * this.#config.heartbeatIntervalMs);
+    const costMs = Math.max(this.#stepMs, this.#saveMs);
+    if (performance.now() - this.#stepAtMs < Math.max(usualMs, costMs / MAX_SHARE)) return false;
+    if (this.#hasEarlierRelease || members.list().length === 1) return false;
+    return changedIndex > comparison.index || comparison.isUnsettled;
+  }
+
+  /** A faulty digest must not stop a member that works. */
+  #step(work: () => void): void {
+    this.#stepAtMs = performance.now();
+    try {
+      work();
+    } catch (error) {
+      this.#partial = null;
+      this.#failure = `${this.#method}() has failed: ${String(error)}`;
+    }
+    this.#stepMs = performance.now() - this.#stepAtMs;
+  }
+
+  #begin(): void {
+    const { typed, readable } = this.#member.state;
+    const method = this.#method;
+    if (typed !== null) {
+      this.#partial = typed.beginDigest();
+      this.#addPart();
+    } else if (method !== null && this.#whySuspended() === null) {
+      const cpuBefore = process.cpuUsage();
+      const hash = hashOf(checkedContent((readable as Record<Method, () => unknown>)[method]()));
+      // The elapsed time alone would count a busy machine against the digest.
+      const costMs = Math.min(performance.now() - this.#stepAtMs, process.cpuUsage(cpuBefore).user / 1000);
+      if (costMs > this.#maxPauseMs) this.#suspendedUntilMs = performance.now() + SUSPENDED_MS;
+      this.#report(hash, false);
+    }
+  }
+
+  #addPart(): void {
+    const partial = this.#partial;
+    const hash = partial?.addPart();
+    if (!partial || !hash) return;
+    const { changedIndex, comparison } = this.#member.state;
+    this.#partial = null;
+    this.#report(hash, partial.basis(changedIndex > comparison.index));
+  }
+
+  #report(hash: string, typedBasis: string | false): void {
+    const { id: memberId, state } = this.#member;
+    const { index } = state.comparison;
+    const digest = {
+      hash,
+      isExact: this.#method === 'digest',
+      basis: JSON.stringify([this.#config.version, typedBasis]),
+    };
+    this.#failure = null;
+    queueMicrotask(() => void this.#propose({ kind: 'report', index, memberId, ...digest }));
+  }
+
+  /** If the step is lost, the member takes part in the next round. */
+  async #propose(step: ComparisonStep | 'next-part'): Promise<void> {
+    await this.#member.node
+      .propose(encodeComparison(step))
+      .catch((err: unknown) => this.#config.logger.debug({ err }, 'a step of the comparison was lost'));
+  }
+}
+
+function methodOf(state: ReplicaState): Method | null {
+  if (typeof state.digest === 'function') return 'digest';
+  return 'commit' in state ? null : 'serialize';
+}
+
+function checkedContent(content: unknown): string | Uint8Array {
+  if (content instanceof Promise) content.catch(() => undefined);
+  if (typeof content === 'string' || content instanceof Uint8Array) return content;
+  throw new TypeError('it must synchronously return a string or bytes');
+}

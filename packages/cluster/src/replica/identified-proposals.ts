@@ -1,0 +1,70 @@
+/**
+ * What a member checks before it proposes a command with an id. These checks use knowledge that other members may lack, so
+ * they cannot be part of `applyIdentified`.
+ */
+
+import type { RaftNode } from '@understudy/raft-node';
+import type { ClusterMember } from '../member/start-member.js';
+import type { AppliedIds } from '../state/applied-ids.js';
+import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
+import { lacksCommand } from '../state/deployed-code.js';
+import { type CommandHeader, decodeIdentified, encodeIdentified } from '../state/entries.js';
+import { type IdentifiedAnswer, repeatedAnswer } from '../state/identified-command.js';
+import type { Versions } from './versions.js';
+
+export class IdentifiedProposals {
+  readonly #node: RaftNode;
+  readonly #state: ClusterStateMachine;
+  readonly #versions: Versions;
+
+  constructor({ node, state }: ClusterMember<ClusterStateMachine, RaftNode>, versions: Versions) {
+    this.#node = node;
+    this.#state = state;
+    this.#versions = versions;
+  }
+
+  /**
+   * Null if only a confirmed leader can decide. A new command must not enter the log just behind the last upgrade, where it
+   * would run before the entry that adds its fields.
+   */
+  tryHere(header: CommandHeader, entry: Uint8Array, timeoutMs: number): Promise<IdentifiedAnswer> | null {
+    if (!this.#state.hasVersion6 || this.#isLacked(header.name)) return null;
+    // The entry itself detects an id that was applied after `after`. This state must know all earlier ones.
+    if (!header.auto && header.after > this.#node.appliedIndex) return null;
+    const repeated = header.auto ? null : this.#repeated(header, this.#state.app.chosenIds);
+    if (repeated !== null) return Promise.resolve(repeated);
+    return this.#node.propose(entry, { timeoutMs, local: true }) as Promise<IdentifiedAnswer>;
+  }
+
+  /** `confirm` resolves if this member leads, has applied all that is committed, and accepts commands. */
+  async asLeader(entry: Uint8Array, timeoutMs: number, confirm: () => Promise<void>): Promise<unknown> {
+    const { header, data } = decodeIdentified(Buffer.from(entry.buffer, entry.byteOffset, entry.length - 1));
+    const proposed = this.tryHere(header, entry, timeoutMs);
+    if (proposed !== null) return proposed;
+    await confirm();
+    this.#versions.checkIds();
+    const { chosenIds, ids } = this.#state.app;
+    const repeated = this.#repeated(header, chosenIds) ?? this.#repeated(header, ids);
+    if (repeated !== null) return repeated;
+    const { name } = header;
+    const [awaited] = name === undefined ? [] : this.#versions.membersWithout(name);
+    if (awaited !== undefined)
+      return {
+        index: this.#node.appliedIndex,
+        kind: 'not-deployed',
+        memberName: awaited.name,
+      } satisfies IdentifiedAnswer;
+    const admitted = this.#isLacked(name)
+      ? encodeIdentified({ ...header, name: undefined, usedName: name }, data)
+      : entry;
+    return this.#node.propose(admitted, { timeoutMs, local: true, leaderTerm: this.#node.term });
+  }
+
+  #isLacked(name: string | undefined): boolean {
+    return name !== undefined && this.#state.members.list().some((member) => lacksCommand(member, name));
+  }
+
+  #repeated(header: CommandHeader, ids: AppliedIds | null): IdentifiedAnswer | null {
+    return ids?.has(header.id) ? repeatedAnswer(ids, header, this.#node.appliedIndex) : null;
+  }
+}

@@ -1,0 +1,44 @@
+/** How the result of a typed command carries a throw to its caller, and to whoever repeats its id. */
+
+import { types } from 'node:util';
+import { ClusterError } from '../../runtime/errors.js';
+
+const THROWN = 'understudy.thrown';
+
+/** The fields of an error are primitives. So an array in `returned` marks a result that has the key `THROWN` itself. */
+interface Thrown {
+  readonly message: string;
+  readonly returned?: unknown;
+}
+
+function thrownIn(result: unknown): Thrown | undefined {
+  return (result as { [THROWN]?: Thrown } | null | undefined)?.[THROWN];
+}
+
+export function wrapReturned(result: unknown): unknown {
+  return thrownIn(result) === undefined ? result : { [THROWN]: { message: '', returned: [result] } };
+}
+
+/** Keeps the name, the message, and fields with primitive values, such as a `code`. */
+export function wrapThrown(error: unknown): unknown {
+  if (!isError(error)) return { [THROWN]: { message: String(error) } };
+  const fields = Object.entries({ ...error, name: error.name }).filter(([, value]) => Object(value) !== value);
+  return { [THROWN]: { ...Object.fromEntries(fields), message: error.message } };
+}
+
+/** Returns what the function of a command has returned, or throws `refused` with what it has thrown. */
+export function unwrapResult(result: unknown): unknown {
+  const thrown = thrownIn(result);
+  if (thrown === undefined) return result;
+  if (Array.isArray(thrown.returned)) return thrown.returned[0];
+  throw new ClusterError('refused', thrown.message, { cause: Object.assign(new Error(thrown.message), thrown) });
+}
+
+/** JavaScript throws these for mistakes in a program. */
+export function isBug(error: unknown): error is Error {
+  return isError(error) && (error.name === 'TypeError' || error.name === 'ReferenceError');
+}
+
+function isError(value: unknown): value is Error {
+  return value instanceof Error || types.isNativeError(value);
+}

@@ -1,0 +1,160 @@
+/** The state that a definition creates. A save is a structured clone. */
+
+import { types } from 'node:util';
+import { deserialize, serialize } from 'node:v8';
+import { ClusterError, invalidArgument } from '../../runtime/errors.js';
+import type { LoggedCommand, MemoryState } from '../contracts.js';
+import { MissingCommandError } from '../older-code.js';
+import { wrapReturned, wrapThrown } from './command-result.js';
+import { PartialDigest, wholeDigest } from './digest.js';
+import { decodeCommand } from './encoding.js';
+import type { Initial } from './initial.js';
+import { type AddedField, KnownFields, type RemovedField } from './known-fields.js';
+import { describePaths } from './shape.js';
+
+/**
+ * Each function changes `state` in place, and must be synchronous and deterministic. A throw rejects the call, but undoes
+ * nothing: check first, and then change.
+ */
+export type Commands<Data> = Record<
+  string,
+  (state: Data, input: never, entry: { readonly index: number; readonly version: number }) => unknown
+>;
+
+interface Code<Data> {
+  readonly initial: Initial;
+  readonly commands: Commands<Data>;
+  readonly migrate: ((state: Data, version: number) => unknown) | undefined;
+}
+
+/** The request of a `RESHAPE` entry. */
+export interface Reshape {
+  /** The proposer's applied index. */
+  readonly after: number;
+  /** The hash of the proposer's fields. */
+  readonly shape: string;
+  /** The version that is in force from this entry on. */
+  readonly version: number;
+  readonly added: readonly AddedField[];
+  readonly removed: readonly RemovedField[];
+}
+
+/** The state is intact, but has a value that cannot be cloned. */
+export class UnsavableError extends ClusterError {
+  constructor(cause: unknown) {
+    super('failed', 'the state cannot be saved, since it is not plain data; see status().warnings', { cause });
+  }
+}
+
+export class DefinedState<Data extends object = object> implements MemoryState {
+  data: Data;
+  fields: KnownFields;
+  /** Set by a replica, whose entries then decide the fields. */
+  followsLog = false;
+  onThrow: ((error: unknown, command: string) => void) | null = null;
+  readonly #code: Code<Data>;
+
+  constructor(code: Code<Data>) {
+    this.#code = code;
+    this.data = code.initial.create();
+    this.fields = new KnownFields(code.initial, this.data);
+  }
+
+  get shape(): string {
+    return this.#code.initial.hash;
+  }
+
+  get hasMigrate(): boolean {
+    return this.#code.migrate !== undefined;
+  }
+
+  apply({ index, data, version = 0 }: LoggedCommand): unknown {
+    const [name, input] = decodeCommand(data);
+    const { commands } = this.#code;
+    // The other members have applied it, so this one must not go on without it.
+    if (!Object.hasOwn(commands, name)) throw new MissingCommandError(name);
+    try {
+      return wrapReturned(refusePromise(commands[name]?.(this.data, input, { index, version }), name));
+    } catch (error) {
+      this.onThrow?.(error, name);
+      return wrapThrown(error);
+    }
+  }
+
+  /** `from` is the version whose shape the data has. `migrate` sees nested objects as that version left them. */
+  reshape({ after, version, added, removed }: Reshape, index: number, from: number): void {
+    this.fields.add(
+      added.filter(([path]) => path.length === 1),
+      index,
+      after,
+    );
+    this.#migrate(this.data, from, version);
+    this.fields.add(
+      added.filter(([path]) => path.length > 1),
+      index,
+      after,
+    );
+    this.fields.remove(removed);
+    this.fields.compareWithCode();
+  }
+
+  /**
+   * Throws `invalid-argument` unless code of version `to` can take over this data of version `from`. A faulty `migrate`
+   * then stops the first machine of a deploy, and not all of them at its end.
+   */
+  checkUpgrade(from: number, to: number): void {
+    if (this.hasMigrate && from < to) this.#migrate(deserialize(serialize(this.data)), from, to);
+    else if (this.fields.unfillable.length > 0)
+      throw invalidArgument(
+        'initial',
+        `the existing state lacks ${describePaths(this.fields.unfillable)}, which cannot be added automatically. Raise the option version, and set what is needed in migrate(state, version)`,
+      );
+  }
+
+  serialize(): Uint8Array {
+    const { texts, details } = this.fields.save();
+    try {
+      return serialize([texts, this.data, details]);
+    } catch (cause) {
+      throw new UnsavableError(cause);
+    }
+  }
+
+  restore(bytes: Uint8Array): void {
+    // Bytes in the data are views of the input, so that is copied.
+    const [texts, data, details] = deserialize(Buffer.from(bytes));
+    this.data = data;
+    this.fields = new KnownFields(this.#code.initial, data, { texts, details });
+    if (!this.followsLog) this.fields.settleAlone();
+  }
+
+  digest(): string {
+    return wholeDigest(this.data);
+  }
+
+  beginDigest(): PartialDigest {
+    const { unsettled } = this.fields;
+    const settled = unsettled.length === 0 ? this.data : { ...this.data };
+    for (const key of unsettled) Reflect.deleteProperty(settled, key);
+    return new PartialDigest(settled, JSON.stringify([this.shape, unsettled]));
+  }
+
+  #migrate(data: Data, from: number, to: number): void {
+    const { migrate } = this.#code;
+    if (migrate === undefined) return;
+    for (let version = from + 1; version <= to; version++) {
+      try {
+        refusePromise(migrate(data, version), 'migrate');
+      } catch (cause) {
+        const text = `migrate: it has thrown for version ${version}, and nothing of it was saved: ${String(cause)}. Start code with a corrected migrate`;
+        throw new ClusterError('invalid-argument', text, { cause });
+      }
+    }
+  }
+}
+
+function refusePromise(result: unknown, name: string): unknown {
+  if (typeof result !== 'object' || !types.isPromise(result)) return result;
+  result.catch(() => undefined);
+  throw new TypeError(`${name} must be synchronous, but returned a promise`);
+}

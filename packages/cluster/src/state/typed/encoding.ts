@@ -1,0 +1,52 @@
+/** The bytes of typed commands: JSON if that restores them exactly, and otherwise a structured clone. */
+
+import { DefaultDeserializer, serialize } from 'node:v8';
+import { invalidArgument } from '../../runtime/errors.js';
+import { copyView, fitsJson } from '../values.js';
+import { findFlaw, type Loss } from './plain-data.js';
+
+const CLONE_START = 0xff;
+const UTF8 = new TextDecoder();
+
+/** An input may lose its methods: every member gets the same fields. Throws `invalid-argument`. */
+export function encodeCommand(name: string, input: unknown): Uint8Array {
+  const command = input === undefined ? [name] : [name, input];
+  if (input === undefined || fitsJson(input)) return Buffer.from(JSON.stringify(command));
+  return encodeValue('input', input, ['everything', 'content'], command);
+}
+
+export function decodeCommand(data: Uint8Array): [name: string, input: never] {
+  return data[0] === CLONE_START ? decodeValue(data) : JSON.parse(UTF8.decode(data));
+}
+
+/** Encodes `whole`, which contains `value`. Throws `invalid-argument` if the value would have one of the `refused` losses. */
+export function encodeValue(name: string, value: unknown, refused: readonly Loss[], whole = value): Uint8Array {
+  let problem: string;
+  try {
+    const flaw = findFlaw(value, name, refused);
+    if (flaw === null) return serialize(whole);
+    problem = flaw.text;
+  } catch (error) {
+    problem = (error as Error).message;
+  }
+  throw invalidArgument(name, `must be plain data, without instances of your own classes: ${problem}`);
+}
+
+/** The result shares no memory with `bytes`. */
+export function decodeValue<Value>(bytes: Uint8Array): Value {
+  const deserializer = new CopyingDeserializer(bytes);
+  deserializer.readHeader();
+  return deserializer.readValue();
+}
+
+/** Node documents this method for subclasses, but its types lack it. */
+const Deserializer = DefaultDeserializer as unknown as new (
+  bytes: Uint8Array,
+) => DefaultDeserializer & { _readHostObject(): ArrayBufferView };
+
+/** Node returns views of its input, so a state that keeps a few bytes would keep the whole command. */
+class CopyingDeserializer extends Deserializer {
+  override _readHostObject(): ArrayBufferView {
+    return copyView(super._readHostObject());
+  }
+}

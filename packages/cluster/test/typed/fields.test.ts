@@ -1,0 +1,99 @@
+import { deserialize, serialize } from 'node:v8';
+import { describe, expect, it } from 'vitest';
+import { defineState } from '../../src/index.js';
+import type { DefinedState, Reshape } from '../../src/state/typed/defined-state.js';
+
+function start<Data extends object>(
+  initial: Data,
+  saved?: Uint8Array,
+  migrate?: (state: Data, version: number) => void,
+) {
+  const state = defineState({ initial, commands: { nothing() {} }, migrate })() as DefinedState<Data>;
+  state.followsLog = true;
+  if (saved !== undefined) state.restore(saved);
+  return state;
+}
+
+type Member = Pick<DefinedState, 'fields' | 'shape' | 'reshape' | 'serialize'>;
+
+const entryOf = ({ fields, shape }: Member, after = 0): Reshape => ({
+  after,
+  shape,
+  version: 0,
+  added: fields.additions(),
+  removed: fields.removals(),
+});
+
+function apply(entry: Reshape, members: readonly Member[], index = entry.after + 1): void {
+  for (const member of members) member.reshape(structuredClone(entry), index, 0);
+}
+
+const releasedSave = (state: Member) => serialize(deserialize(state.serialize()).slice(0, 2));
+
+describe.each([
+  ['this release', (state: Member) => state.serialize()],
+  ['8ff52d69', releasedSave],
+])('after a save of %s', (_, save) => {
+  it('the first entry gives a field one value, whichever builds the members run', () => {
+    const old = start({ prices: { seat: 40 } });
+    const builds = [2, 3].map((fee) => start({ prices: { seat: 45, fee }, fee }, save(old)));
+    expect(builds[1]?.data).toEqual({ prices: { seat: 40 }, fee: 3 });
+    for (const [at, entry] of builds.map((build) => entryOf(build)).entries()) apply(entry, [old, ...builds], at + 1);
+    for (const { data } of [old, ...builds]) expect(data).toEqual({ prices: { seat: 40, fee: 2 }, fee: 2 });
+  });
+
+  it('a deleted entry stays deleted, and a field that the app has filled keeps its value', () => {
+    const old = start({ stock: { a: 1, b: 1 } as object });
+    old.data.stock = { a: 1, filled: 7 };
+    const next = start({ stock: { a: 1, b: 1, filled: 0, added: 2 } }, save(old));
+    next.checkUpgrade(0, 0);
+    apply(entryOf(next), [next]);
+    expect(next.data.stock).toEqual({ a: 1, filled: 7, added: 2 });
+    expect(next.fields.hasAdditions).toBe(false);
+  });
+
+  it('a field of the records in a list is refused, unless a migration is due', () => {
+    const saved = save(start({ halls: [{ seats: 1 }] }));
+    const next = start({ halls: [{ seats: 1, fee: 2 }] }, saved, () => undefined);
+    expect(() => next.checkUpgrade(1, 1)).toThrow('lacks state.halls[*].fee');
+    expect(() => next.checkUpgrade(1, 2)).not.toThrow();
+  });
+});
+
+it('a released save that cannot tell a new entry from a deleted one is refused', () => {
+  const stock = { long: 'x'.repeat(300), sold: 1 };
+  const old = start({ stock });
+  expect(start({ stock: { ...stock, added: 1 } }, releasedSave(old)).fields.awaited).toEqual([['stock', 'added']]);
+  Reflect.deleteProperty(old.data.stock, 'sold');
+  expect(() => start({ stock }, releasedSave(old)).checkUpgrade(0, 0)).not.toThrow();
+  expect(() => start({ stock: { ...stock, added: 1 } }, releasedSave(old)).checkUpgrade(0, 0)).toThrow(
+    'state.stock.added',
+  );
+});
+
+it('a value that no entry has confirmed follows the build, and is not compared', () => {
+  const canary = start({ fee: 2 }, start({}).serialize());
+  const corrected = start({ fee: 3 }, canary.serialize());
+  expect([corrected.data, start({}, canary.serialize()).data]).toEqual([{ fee: 3 }, {}]);
+  expect(corrected.beginDigest().addPart()).toBe(canary.beginDigest().addPart());
+});
+
+it("an entry removes a canary's unused fields, but neither used ones nor initial data", () => {
+  const canary = start({ stock: { a: 1, b: 1 }, unused: 0, used: 0 }, start({ stock: { a: 1 } }).serialize());
+  apply(entryOf(canary), [canary]);
+  canary.data.used++;
+  const old = start({ stock: {} }, canary.serialize());
+  expect(old.data).toEqual(canary.data);
+  apply(entryOf(old, 1), [old]);
+  expect([old.data, old.fields.surplus]).toEqual([{ stock: { a: 1 }, used: 1 }, []]);
+});
+
+it('migrate runs for each version, with the removed fields and before the nested ones', () => {
+  const seen: string[] = [];
+  const next = start({ prices: { fee: 2 }, top: 1 }, start({ prices: {}, old: 5 }).serialize(), (state, version) => {
+    seen.push(`${version} ${JSON.stringify(state)}`);
+  });
+  apply({ ...entryOf(next), version: 2 }, [next]);
+  expect(seen).toEqual([1, 2].map((version) => `${version} {"prices":{},"old":5,"top":1}`));
+  expect(next.data).toEqual({ prices: { fee: 2 }, top: 1 });
+});
