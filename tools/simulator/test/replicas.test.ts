@@ -8,3 +8,9 @@ test('replicas apply each acknowledged command once, and read linearizably', { t
   for (const what of ['commands at a voter', 'commands at a standby', 'reads at a voter'])
     expect(tally.counted.get(what), what).toBeGreaterThan(10);
 });
+
+test('a typed app survives its releases', { timeout: 600_000, tags: ['slow'] }, async () => {
+  const { violations, tally } = await campaignRuns('releases', { maxSeeds: 1 });
+  expect(violations).toEqual([]);
+  expect(tally.counted.get('stops without a save')).toBeGreaterThan(0);
+});

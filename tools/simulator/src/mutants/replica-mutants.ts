@@ -33,4 +33,26 @@ const REPLICAS: readonly Omit<Mutant, 'runs'>[] = [
   },
 ];
 
-export const REPLICA_MUTANTS: readonly Mutant[] = REPLICAS.map((mutant) => ({ ...mutant, runs: 'replicas' }));
+const RELEASES: readonly Omit<Mutant, 'runs'>[] = [
+  {
+    name: 'nested-field-not-added',
+    mistake: 'a release adds only its top-level fields',
+    edits: [{ file: 'packages/cluster/src/state/typed/known-fields.ts', find: 'awaited.push(path);', replace: '' }],
+  },
+  {
+    name: 'used-command-forgotten',
+    mistake: 'code that lacks a used command does not count as older code',
+    edits: [
+      {
+        file: 'packages/cluster/src/state/identified-command.ts',
+        find: 'tables.usedCommands.add(usedName)',
+        replace: 'void 0',
+      },
+    ],
+  },
+];
+
+export const REPLICA_MUTANTS: readonly Mutant[] = [
+  ...REPLICAS.map((mutant): Mutant => ({ ...mutant, runs: 'replicas' })),
+  ...RELEASES.map((mutant): Mutant => ({ ...mutant, runs: 'releases' })),
+];

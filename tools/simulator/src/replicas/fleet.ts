@@ -5,14 +5,15 @@ import { BaseFleet } from '../machines/base-fleet.js';
 import { BaseMachine, RESTART_MS } from '../machines/base-machine.js';
 import { environmentOf } from '../machines/virtual-environment.js';
 import type { VirtualProcess } from '../machines/virtual-process.js';
-import type { CommandList } from './history.js';
 
-export type ListReplica = RunningReplica<CommandList>;
+export type AnyReplica = Omit<RunningReplica, 'propose' | 'read' | 'watch'>;
 
 /** The code that is installed on a machine. */
 export interface App {
-  readonly options: Omit<ReplicaOptions<CommandList>, 'url' | 'peers'>;
+  readonly options: Omit<ReplicaOptions, 'url' | 'peers'>;
   readonly lead: LeaderWork;
+  /** Set if the cluster should refuse this code. It gets the error, and the process exits. */
+  readonly onRefusal?: (error: Error) => void;
 }
 
 export class ReplicaFleet extends BaseFleet<ReplicaMachine> {
@@ -45,7 +46,7 @@ export class ReplicaFleet extends BaseFleet<ReplicaMachine> {
   }
 }
 
-export class ReplicaMachine extends BaseMachine<ListReplica> {
+export class ReplicaMachine extends BaseMachine<AnyReplica> {
   /** It was asked to leave, so its replica may end by itself. */
   isLeaving = false;
   starts = 0;
@@ -80,14 +81,14 @@ export class ReplicaMachine extends BaseMachine<ListReplica> {
     if (!this.isRetired) super.start();
   }
 
-  call<T>(work: (replica: ListReplica) => Promise<T>): Promise<T> {
+  call<T>(work: (replica: AnyReplica) => Promise<T>): Promise<T> {
     return this.request(() => this.program && work(this.program));
   }
 
   protected launch(process: VirtualProcess): void {
     const { clock, machines, net } = this.fleet;
     const environment = environmentOf(process, { clock, net, drive: this.drive, files: this.files });
-    const { options, lead } = this.app;
+    const { options, lead, onRefusal } = this.app;
     this.starts++;
     this.happens(async () => {
       try {
@@ -97,7 +98,11 @@ export class ReplicaMachine extends BaseMachine<ListReplica> {
         this.happens(() => this.ended());
       } catch (error) {
         if (this.drive.failedWrite) this.happens(() => this.crash(RESTART_MS));
-        else this.fleet.failed(this, error);
+        else if (onRefusal === undefined) this.fleet.failed(this, error);
+        else {
+          onRefusal(error as Error);
+          this.happens(() => this.kill());
+        }
       }
     });
   }

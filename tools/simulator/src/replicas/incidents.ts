@@ -1,7 +1,7 @@
 /** What happens to a healthy cluster in a round, besides its faults. The run replaces the machines that are retired. */
 import { ClusterError } from '@understudy/cluster';
 import { deploy } from './deploy.js';
-import type { ListReplica, ReplicaMachine } from './fleet.js';
+import type { AnyReplica, ReplicaMachine } from './fleet.js';
 import type { Incident } from './plan.js';
 import type { Site } from './site.js';
 
@@ -81,7 +81,7 @@ async function remove(site: Site, voter: ReplicaMachine): Promise<void> {
 }
 
 /** Retries an operator's command, at any machine, until it succeeds. */
-function command(site: Site, what: string, work: (replica: ListReplica) => Promise<void>): Promise<void> {
+function command(site: Site, what: string, work: (replica: AnyReplica) => Promise<void>): Promise<void> {
   return site.expect('liveness', async () => {
     const answer = await site.ask(site.random.pick(site.fleet.machines), work);
     site.tell(`${what}: ${answer ?? 'done'}`);

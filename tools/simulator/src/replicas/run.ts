@@ -5,16 +5,13 @@
 import { quorumSize } from '@understudy/membership';
 import { Random } from '../random.js';
 import { eachRound, simulatorOf } from '../runs/steps.js';
-import type { ReplicaMachine } from './fleet.js';
+import { injectFault, leaderOrAny } from './faults.js';
 import { PLAYS } from './incidents.js';
-import { type FaultKind, type Round, replicasPlanOf } from './plan.js';
+import { type Round, replicasPlanOf } from './plan.js';
 import { Site } from './site.js';
 
 const SPARES = 2;
 const MAX_CALL_GAP_MS = 200;
-const MAX_FAULT_DELAYS_MS = [300, 2_000, 6_000];
-/** The second causes an election, and the third a failover. */
-const FAULT_DURATIONS_MS = [300, 3_000, 7_000];
 
 export const simulator = simulatorOf(replicasPlanOf, Site, [
   ({ fleet, setup }) => fleet.net.lags.add(() => setup.latencyMs),
@@ -50,28 +47,6 @@ async function playIncident(site: Site, { faults, incident }: Round): Promise<vo
   await PLAYS[incident](site, voter);
   await fleet.done(faultsEnded);
   for (const { drive } of fleet.machines) drive.heal();
-}
-
-/** Resolves when the fault is over. */
-async function injectFault(site: Site, kind: FaultKind): Promise<void> {
-  const { fleet, mishaps, random } = site;
-  await fleet.pause(random.below(random.pick(MAX_FAULT_DELAYS_MS)));
-  const machine = leaderOrAny(site, fleet.machines);
-  const target = fleet.machines.indexOf(machine);
-  const ms = random.pick(FAULT_DURATIONS_MS);
-  const mishap = { at: 0, target, ms, ways: random.pick(['in', 'out', 'both'] as const) };
-  site.injected(kind, `${machine.name}, for ${ms} ms`);
-  if (kind === 'crash' || kind === 'power-cut') machine.crash(ms, { power: kind === 'crash' });
-  else if (kind === 'partition')
-    mishaps.silence({ ...mishap, kind: 'silence', side: [target, random.below(fleet.machines.length)] });
-  else if (kind === 'lag') mishaps.hit(machine, { ...mishap, kind, byMs: random.below(2_000), share: 0.7 });
-  else if (kind === 'write-error') mishaps.hit(machine, { ...mishap, kind, file: 'log' });
-  else mishaps.hit(machine, { ...mishap, kind });
-  await fleet.pause(ms);
-}
-
-function leaderOrAny({ fleet, random }: Site, machines: readonly ReplicaMachine[]): ReplicaMachine {
-  return (random.chance(0.5) && fleet.leader) || random.pick(machines);
 }
 
 async function expectHealth(site: Site): Promise<void> {

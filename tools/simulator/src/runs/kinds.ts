@@ -37,6 +37,10 @@ export const KINDS = {
     module: new URL('../replicas/run.ts', import.meta.url),
     help: 'replicas of the library, which must apply each acknowledged command exactly once',
   },
+  releases: {
+    module: new URL('../replicas/releases/run.ts', import.meta.url),
+    help: 'the deploys of a typed app, after which every replica must equal one plain object',
+  },
   plain: {
     module: new URL('../plain-run.ts', import.meta.url),
     help: 'always three voters, 20 operations a second and ordinary limits: for measuring speed',

@@ -1,0 +1,43 @@
+/** The plan of a releases run. Each round deploys one more feature of a typed app. Plain data. */
+import { Random } from '../../random.js';
+import type { PlannedRound } from '../../runs/simulator.js';
+import { FAULTS, type FaultKind, type ReplicasSetup, replicasPlanOf } from '../plan.js';
+
+export const PLACES = ['top-level', 'nested'] as const;
+export const RULES = ['same-version', 'new-version', 'migration'] as const;
+export const ROLLOUTS = [
+  'rolling',
+  'all-at-once',
+  'canary-rolled-back',
+  'canary-corrected',
+  'rollback',
+  'old-standby',
+] as const;
+
+export interface Round extends PlannedRound {
+  /** Where the feature's field is. */
+  readonly place: (typeof PLACES)[number];
+  readonly rules: (typeof RULES)[number];
+  readonly rollout: (typeof ROLLOUTS)[number];
+  readonly faults: readonly FaultKind[];
+}
+
+export interface ReleasesPlan {
+  readonly setup: ReplicasSetup;
+  readonly faults: readonly Round[];
+}
+
+const ROUNDS = 4;
+
+export function releasesPlanOf(seed: number): ReleasesPlan {
+  const random = Random.of(seed, 'releases');
+  const rounds = Array.from({ length: ROUNDS }, (_, at) => ({
+    at,
+    seed: random.word(),
+    place: random.pick(PLACES),
+    rules: random.chance(0.25) ? ('same-version' as const) : random.pick(RULES),
+    rollout: random.pick(ROLLOUTS),
+    faults: random.shuffled(FAULTS).slice(0, random.below(3)),
+  }));
+  return { setup: { ...replicasPlanOf(seed).setup, voters: 3, spareLearners: false }, faults: rounds };
+}
