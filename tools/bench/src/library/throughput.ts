@@ -14,7 +14,7 @@ import { shown } from '../table.js';
 import type { COUNTERS, CounterOptions } from './counters.js';
 import type { Load, LoadResult } from './member.js';
 
-/** Each is compared with plain proposals on raft-node. */
+/** Each is compared with the same command on raft-node. */
 const KINDS = ['proposals', 'proposals with ids', 'typed commands'] as const;
 const PROPOSERS = [1000, 64, 1];
 const WARM_UP_SECONDS = 2;
@@ -36,7 +36,7 @@ export async function benchLibrary(
     print(`pair ${pair} of ${runs}`);
     for (const kind of KINDS) {
       await withMembers(kind, (ours) =>
-        withMembers('raft-node', async (theirs) => {
+        withMembers(kind === 'typed commands' ? 'raft-node with JSON' : 'raft-node', async (theirs) => {
           const sides = [
             { name: first, members: ours },
             { name: second, members: theirs },
