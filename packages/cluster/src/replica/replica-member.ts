@@ -137,8 +137,8 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   /** Like `readable`, and also throws while a typed state is about to get the shape that this code expects. */
   readableByThisCode(): State {
     const state = this.readable();
-    const waitsFor = this.member.state.typed && this.#versions.whyChanging();
-    if (waitsFor) throw new ClusterError('unavailable', waitsFor);
+    const waitsFor = this.#whyShapeIsPending();
+    if (waitsFor !== null) throw new ClusterError('unavailable', waitsFor);
     return state;
   }
 
@@ -189,8 +189,16 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   }
 
   #checkAcceptsCommands(): void {
-    const waitsFor = this.member.state.isOutvoted ? this.#waitsFor() : this.#versions.whyCommandsWait();
+    const waitsFor = this.member.state.isOutvoted
+      ? this.#waitsFor()
+      : (this.#whyShapeIsPending() ?? this.#versions.whyCommandsWait());
     if (waitsFor !== null) throw new ClusterError('unavailable', waitsFor);
+  }
+
+  /** Until a member has joined, its record describes its former code. The new record may complete a deploy. */
+  #whyShapeIsPending(): string | null {
+    if (this.member.state.typed === null) return null;
+    return this.#hasJoined ? this.#versions.whyChanging() : 'this member is catching up';
   }
 
   async #freshView(timeoutMs: number): Promise<ClusterView> {
