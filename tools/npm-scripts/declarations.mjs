@@ -39,7 +39,7 @@ function checkImports(folder, { fileName, imports }) {
     const name = /^@understudy\/[^/]+/.exec(specifier)?.[0];
     if (name === undefined || name in dependencies) continue;
     throw new Error(
-      `${fileName} of ${folder} imports ${specifier}, which is not a dependency; declare that export's type`,
+      `${fileName} of ${folder} imports ${specifier}, which is not a dependency; import that type by name in the source`,
     );
   }
 }

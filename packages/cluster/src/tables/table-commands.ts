@@ -1,4 +1,5 @@
 /** The replicated commands that change the tables. Each result depends only on the request and the tables. */
+
 import {
   ladderCodec,
   type SetDrain,
@@ -14,8 +15,10 @@ import {
   type ReserveStandby,
   standbyCodec,
 } from '../records/standby-record.js';
+import type { LadderOutcome } from './automation-table.js';
 import type { ClusterTables } from './conf-changes.js';
 import { NAMED_HISTORY_SINCE } from './standby-changes.js';
+import type { StandbyOutcome } from './standby-table.js';
 
 export interface TableCommand<Request = object, Outcome = object> {
   /** The byte in the log. It is never reused. */
@@ -51,7 +54,7 @@ export const tableCommands = {
     kind: 20,
     table: 'ladder',
     codec: ladderCodec<SetPolicy>(),
-    apply: (request, { ladder }) => ladder.setPolicy(request),
+    apply: (request, { ladder }): LadderOutcome => ladder.setPolicy(request),
   }),
   setDrain: command({
     kind: 21,
@@ -91,7 +94,7 @@ export const tableCommands = {
     kind: 32,
     table: 'standbys',
     codec: standbyCodec<ReserveStandby>(),
-    apply: (request, { standbys }) => standbys.reserve(request),
+    apply: (request, { standbys }): StandbyOutcome => standbys.reserve(request),
   }),
   releaseStandby: command({
     kind: 33,
