@@ -1,8 +1,8 @@
 import { delimiter } from 'node:path';
 import { etcdTools, lacks, type ServerKind, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { absentMetrics } from '../absent-metrics.js';
 import { base64, jsonCall } from '../json-call.js';
+import { absentMetrics } from '../telemetry/absent-metrics.js';
 
 interface Metric {
   type: string;

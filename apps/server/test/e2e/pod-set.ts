@@ -1,7 +1,7 @@
 /** Pods with `--statefulset`, as real processes. The test is the API, DNS, the controller and the kubelet. */
 import { Authority } from '@understudy/testbed';
 import { expect, onTestFinished } from 'vitest';
-import { ApiServer } from '../api-server.js';
+import { ApiServer } from '../kubernetes/api-server.js';
 import { type NamedServer, NamedSite, votersAre } from './named-site.js';
 
 const DOMAIN = 'peers.shop.svc.cluster.local';

@@ -2,7 +2,7 @@ import { StatusCode } from '@understudy/protocol';
 import { waitUntil } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import { base64 } from '../json-call.js';
-import { hex, lockCalls, name, textOf } from '../lock-calls.js';
+import { hex, lockCalls, name, textOf } from '../lock/lock-calls.js';
 import type { OpenCall } from './api.js';
 import { describeApis } from './describe-ways.js';
 import type { Json } from './protocols.js';
