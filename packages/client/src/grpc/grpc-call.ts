@@ -1,7 +1,7 @@
 // One gRPC call on one HTTP/2 stream. Its sink gets the messages, and then one end, unless the call is cancelled.
-import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
-import { GrpcMessageReader, type ProtocolError, RpcError, StatusCode, type StreamSink } from '@understudy/protocol';
-import { grpcFrame } from '@understudy/protocol/internal';
+import { type ClientHttp2Stream, constants } from 'node:http2';
+import { RpcError, StatusCode, type StreamSink } from '@understudy/protocol';
+import { type GrpcEnd, type GrpcListener, grpcFrame, readGrpcResponse } from '@understudy/protocol/internal';
 import { httpError, statusError, unavailable } from './grpc-errors.js';
 
 export interface CallOwner {
@@ -12,18 +12,15 @@ export interface CallOwner {
   ended(call: GrpcCall, error: RpcError | undefined): void;
 }
 
-export class GrpcCall {
+export class GrpcCall implements GrpcListener {
   readonly id: number;
   readonly path: string;
   /** The size of a unary call's request; undefined for a stream. */
   readonly requestBytes: number | undefined;
   private readonly owner: CallOwner;
   private readonly sink: StreamSink;
-  private readonly reader: GrpcMessageReader;
   // undefined until the request leaves
   private stream: ClientHttp2Stream | undefined = undefined;
-  // the last headers or trailers, which have the status
-  private fields: IncomingHttpHeaders | undefined = undefined;
   private unreadMessages = 0;
   bytesRead = 0;
   isOver = false;
@@ -34,20 +31,11 @@ export class GrpcCall {
     this.path = path;
     this.sink = sink;
     this.requestBytes = requestBytes;
-    this.reader = new GrpcMessageReader(owner.maxMessageBytes);
   }
 
   begin(stream: ClientHttp2Stream): void {
     this.stream = stream;
-    const closed = (cause?: unknown): void => {
-      if (!this.isOver) this.end(this.resultOf(stream, cause));
-    };
-    stream.on('response', (headers) => this.onResponse(headers));
-    stream.on('trailers', (trailers) => {
-      this.fields = trailers;
-    });
-    stream.on('data', (chunk: Buffer) => this.onData(chunk));
-    stream.on('end', closed).on('error', closed).on('close', closed);
+    readGrpcResponse(stream, this.owner.maxMessageBytes, this);
   }
 
   /** Sends an encoded message. That of a unary call also ends the request. */
@@ -79,28 +67,12 @@ export class GrpcCall {
     if (!this.isOver) this.end(connectionLost(this.stream !== undefined, cause));
   }
 
-  private onResponse(headers: IncomingHttpHeaders): void {
-    this.fields = headers;
-    this.owner.received(1);
-    if (this.isOver || 'grpc-status' in headers || headers['content-type']?.startsWith('application/grpc')) return;
-    this.end(httpError(this.path, Number(headers[':status'])));
+  onReceived(bytes: number): void {
+    this.bytesRead += bytes;
+    this.owner.received(Math.max(bytes, 1));
   }
 
-  private onData(chunk: Buffer): void {
-    this.bytesRead += chunk.length;
-    this.owner.received(chunk.length);
-    if (this.isOver) return;
-    try {
-      this.reader.push(chunk, (payload) => this.onMessage(payload));
-    } catch (cause) {
-      const { code, message } = cause as ProtocolError;
-      const status = code === 'too-large' ? StatusCode.RESOURCE_EXHAUSTED : StatusCode.INTERNAL;
-      if (!this.isOver) this.end(new RpcError(status, message, { cause }));
-    }
-  }
-
-  private onMessage(payload: Uint8Array): void {
-    if (this.isOver) return;
+  onMessage(payload: Uint8Array): void {
     if (this.sink.manualCredit) {
       this.unreadMessages += 1;
       this.stream?.pause();
@@ -108,14 +80,22 @@ export class GrpcCall {
     this.sink.message(payload);
   }
 
-  private resultOf({ rstCode }: ClientHttp2Stream, cause: unknown): RpcError | undefined {
-    const status = this.fields?.['grpc-status'];
-    if (status === '0' && this.reader.complete) return undefined;
-    if (status !== undefined && status !== '0') {
-      return statusError(this.path, String(status), String(this.fields?.['grpc-message'] ?? ''));
-    }
+  onEnd(end: GrpcEnd): void {
+    this.end(end.kind === 'ok' ? undefined : this.errorOf(end));
+  }
+
+  private errorOf(end: Exclude<GrpcEnd, { kind: 'ok' }>): RpcError {
+    if (end.kind === 'status') return statusError(this.path, end.status, end.message);
+    if (end.kind === 'not-grpc') return httpError(this.path, end.httpStatus);
     // A server refuses only a stream that it has not processed (RFC 9113, section 8.7).
-    return connectionLost(rstCode !== constants.NGHTTP2_REFUSED_STREAM, cause);
+    if (end.kind === 'broken')
+      return connectionLost(this.stream?.rstCode !== constants.NGHTTP2_REFUSED_STREAM, end.cause);
+    const { cause } = end;
+    return new RpcError(
+      cause.code === 'too-large' ? StatusCode.RESOURCE_EXHAUSTED : StatusCode.INTERNAL,
+      cause.message,
+      { cause },
+    );
   }
 
   private end(error: RpcError | undefined): void {

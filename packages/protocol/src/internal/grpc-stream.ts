@@ -1,15 +1,15 @@
 // The response messages of one gRPC call. They are buffered, up to a limit, until the caller takes them.
-import type { ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
+import type { ClientHttp2Stream } from 'node:http2';
 import { withTimeout } from '@understudy/waiting';
 import { RpcError } from '../errors/rpc-error.js';
 import { StatusCode, toStatusCode } from '../errors/status-code.js';
 import { decodeGrpcStatusText } from '../grpc/grpc-headers.js';
-import { GrpcMessageReader } from '../grpc/grpc-message-reader.js';
+import { type GrpcEnd, type GrpcListener, readGrpcResponse } from './grpc-response.js';
 
 /** `take` stops adding messages to a batch at this size. */
 const BATCH_BYTES = 1024 * 1024;
 
-export class GrpcStream {
+export class GrpcStream implements GrpcListener {
   readonly #stream: ClientHttp2Stream;
   readonly #maxBufferedBytes: number;
   readonly #buffered: Uint8Array[] = [];
@@ -21,20 +21,11 @@ export class GrpcStream {
   constructor(stream: ClientHttp2Stream, maxMessageBytes: number, maxBufferedBytes: number) {
     this.#stream = stream;
     this.#maxBufferedBytes = maxBufferedBytes;
-    // The status is in the trailers, or in the headers of a response without a body.
-    const fields: IncomingHttpHeaders = {};
-    for (const event of ['response', 'trailers']) stream.on(event, (more) => Object.assign(fields, more));
-    const reader = new GrpcMessageReader(maxMessageBytes);
-    stream.on('data', (chunk: Buffer) => {
-      try {
-        if (fields['content-type']?.startsWith('application/grpc')) reader.push(chunk, (message) => this.#add(message));
-        else stream.close();
-      } catch (error) {
-        stream.destroy(error as Error);
-      }
-    });
-    stream.on('error', (error) => this.#finish(unavailable(error.cause instanceof Error ? error.cause : error)));
-    for (const event of ['end', 'close']) stream.on(event, () => this.#finish(errorOf(fields)));
+    readGrpcResponse(stream, maxMessageBytes, this);
+  }
+
+  get isOver(): boolean {
+    return this.#end !== undefined;
   }
 
   /**
@@ -65,7 +56,7 @@ export class GrpcStream {
     });
   }
 
-  #add(message: Uint8Array): void {
+  onMessage(message: Uint8Array): void {
     // A small view would keep the whole chunk in memory.
     this.#buffered.push(message.length < Buffer.poolSize ? Buffer.from(message) : message);
     this.#bufferedBytes += message.length;
@@ -73,8 +64,9 @@ export class GrpcStream {
     this.#wake();
   }
 
-  #finish(end: RpcError | null): void {
-    if (this.#end === undefined) this.#end = end;
+  onEnd(end: GrpcEnd): void {
+    this.#end = errorOf(end);
+    if (end.kind === 'not-grpc' || end.kind === 'bad-message') this.close();
     this.#wake();
   }
 }
@@ -86,12 +78,10 @@ export function unavailable(cause: Error | string): RpcError {
   return new RpcError(StatusCode.UNAVAILABLE, reason ?? (message || code), { cause });
 }
 
-function errorOf(fields: IncomingHttpHeaders): RpcError | null {
-  const status = fields['grpc-status'];
-  if (status === '0') return null;
-  if (status !== undefined) {
-    return new RpcError(toStatusCode(Number(status)), decodeGrpcStatusText(String(fields['grpc-message'] ?? '')));
-  }
-  const isHttp = fields[':status'] !== undefined && !fields['content-type']?.startsWith('application/grpc');
-  return unavailable(isHttp ? `the answer is HTTP ${fields[':status']}, not gRPC` : 'the connection was closed');
+function errorOf(end: GrpcEnd): RpcError | null {
+  if (end.kind === 'ok') return null;
+  if (end.kind === 'status') return new RpcError(toStatusCode(Number(end.status)), decodeGrpcStatusText(end.message));
+  if (end.kind === 'not-grpc') return unavailable(`the answer is HTTP ${end.httpStatus}, not gRPC`);
+  const { cause } = end;
+  return unavailable(cause?.cause instanceof Error ? cause.cause : (cause ?? 'the connection was closed'));
 }

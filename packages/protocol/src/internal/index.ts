@@ -22,6 +22,7 @@ export {
 } from './conditions.js';
 export { FairQueue } from './fair-queue.js';
 export { GrpcChannel, grpcFrame, grpcHeaders } from './grpc-channel.js';
+export { type GrpcEnd, type GrpcListener, readGrpcResponse } from './grpc-response.js';
 export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';
 export { hasSlowDisk, heaviestClients, performanceOf, REPORT_FRESH_MS } from './member-performance.js';
