@@ -67,8 +67,6 @@ export interface OpenServices extends MemberProbes {
   stop(): void;
 }
 
-type RpcBackend = ReturnType<typeof rpcBackend>;
-
 /** What the services of every mode need. */
 export interface ModeDeps {
   readonly logger: Logger;
@@ -88,7 +86,7 @@ export interface MemberDeps extends ModeDeps {
 export function openServices(
   deps: MemberDeps & IntegrityContext & Pick<FeatureContext, 'opened' | 'member' | 'tasks' | 'leaderCalls'>,
   mode: MemberMode<OpenMember, Inspector>,
-): OpenServices & HealthSource & { readonly backend: RpcBackend } {
+): OpenServices & HealthSource {
   const { opened, member, tasks, leaderCalls, logger, clientPort, peerPort, processDetectors } = deps;
   const { config, state } = member;
   const basis = { ...deps, ...openAuth(member), table: new ServiceTableBuilder() };
@@ -128,6 +126,7 @@ export function openServices(
     { target, guard, probes, member, identity, refusesWrites, logger, routes: clientPort.routes },
     portOptions(config),
   );
+  member.metrics.rpcs.includeBytes(() => backend.grpcBytes);
   return {
     ...own,
     member,
@@ -146,13 +145,12 @@ export function openServices(
 export function newMember(
   deps: MemberDeps & MemberStart<OpenMember> & Pick<IntegrityContext, 'repair'>,
   config: Config,
-  grpcBytes: () => RpcBackend['grpcBytes'],
 ): Member {
   const { member: opened, machine, tasks, logger, environment, attached, identity, repair } = deps;
   const { id, clusterId, node, state, ballast, files } = opened;
   // Any number of tasks listen to the state.
   state.setMaxListeners(0);
-  const metrics = openMetrics(opened, config, grpcBytes);
+  const metrics = openMetrics(opened, config);
   metrics.include(certificateRegistry(deps.clientPort, deps.peerPort));
   const parts = { id, clusterId, config, node, state, metrics, logger };
   const headroom = tasks.add(new DiskHeadroom(parts, () => files.disk.freeBytes?.(files.folder)));

@@ -42,7 +42,7 @@ export class PeerMode extends MemberMode<OpenMember, Inspector> {
   constructor(deps: MemberDeps, config: Config, start: MemberStart<OpenMember>) {
     const { member: opened, tasks } = start;
     const repair = idleRepair();
-    const member = newMember({ ...deps, ...start, repair }, config, () => services.backend.grpcBytes);
+    const member = newMember({ ...deps, ...start, repair }, config);
     const parts = { ...deps, opened, member, tasks, repair, leaderCalls: new LeaderCalls(member) };
     const storage = {
       isFull: member.diskFull,
@@ -56,7 +56,7 @@ export class PeerMode extends MemberMode<OpenMember, Inspector> {
     this.#config = config;
     this.#leaderCalls = parts.leaderCalls;
     const reopen = (whileClosed: () => Promise<void>): void => void this.end({ kind: 'damaged' }, whileClosed);
-    const services: ReturnType<typeof openServices> = openServices({ ...parts, reopen }, this);
+    const services = openServices({ ...parts, reopen }, this);
     this.services = services;
     this.probes = services.probes;
     this.whyNotServing = services.whyNotServing;

@@ -6,17 +6,17 @@ import { clusterVersion } from '../member/cluster-version.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import { stateSizes } from '../member/state-sizes.js';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';
-import { type ProcessMetrics, ServerMetrics } from '../telemetry/metrics.js';
+import { ServerMetrics } from '../telemetry/metrics.js';
 import type { PeerMetrics } from '../telemetry/peer-metrics.js';
 import type { MetricsSource } from '../telemetry/state-metrics.js';
 
-export function openMetrics(opened: OpenMember, config: Config, grpcBytes: ProcessMetrics['grpcBytes']): ServerMetrics {
+export function openMetrics(opened: OpenMember, config: Config): ServerMetrics {
   const { node, state, disk, peerTimings: peers } = opened;
   const { lag, observe } = EventLoopLag.ofTimer();
   const metrics = new ServerMetrics(
     () => metricsSource(opened, config),
     () => peerMetrics(opened),
-    { lag, disk, peers, grpcBytes },
+    { lag, disk, peers },
     { extensive: config.metrics === 'extensive' },
   );
   state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);

@@ -13,12 +13,11 @@ import { type PeerMetrics, peerRegistry } from './peer-metrics.js';
 import type { PeerTimings } from './peer-timings.js';
 import { ProbeCounts } from './probe-counts.js';
 import { processRegistry } from './process-metrics.js';
-import { type GrpcBytes, RpcCounts } from './rpc-counts.js';
+import { RpcCounts } from './rpc-counts.js';
 import { type MetricsSource, stateRegistry } from './state-metrics.js';
 
 /** Metrics that are measured in the process, and not read from the member. */
 export interface ProcessMetrics {
-  readonly grpcBytes: () => GrpcBytes;
   readonly lag: EventLoopLag;
   readonly disk: DiskTimings;
   readonly peers: PeerTimings;
@@ -53,7 +52,7 @@ export class ServerMetrics {
   constructor(
     source: () => MetricsSource,
     peers: () => readonly PeerMetrics[],
-    { lag, disk, peers: peerTimings, grpcBytes }: ProcessMetrics,
+    { lag, disk, peers: peerTimings }: ProcessMetrics,
     { extensive }: MetricsOptions = { extensive: false },
   ) {
     this.#measure = () => {
@@ -62,7 +61,7 @@ export class ServerMetrics {
     };
     this.#seen = this.#measure();
     const member = (): MetricsSource => this.#seen.member;
-    this.rpcs = new RpcCounts(grpcBytes, extensive);
+    this.rpcs = new RpcCounts(extensive);
     this.works = new MemberMetrics(
       this.counts,
       () => member().applied,

@@ -36,7 +36,7 @@ export class RpcCounts {
   /** Null if the calls are not timed. */
   readonly #timings: DurationHistogram | null;
 
-  constructor(grpcBytes: () => GrpcBytes, timed = false) {
+  constructor(timed = false) {
     this.#perMethod('grpc_server_started_total', 'Calls begun.', (counts) => counts.started);
     this.#perMethod('grpc_server_msg_received_total', 'Messages received.', (counts) => counts.received);
     this.#perMethod('grpc_server_msg_sent_total', 'Messages sent.', (counts) => counts.sent);
@@ -45,12 +45,18 @@ export class RpcCounts {
         [...handled].map(([code, count]) => [{ ...labelsOf(method), grpc_code: codeName(code) }, count] as const),
       ),
     );
-    const scraped = this.#scraped;
-    scraped.counter('etcd_network_client_grpc_received_bytes_total', 'Bytes received over gRPC.', () => {
-      return grpcBytes().receivedBytes;
-    });
-    scraped.counter('etcd_network_client_grpc_sent_bytes_total', 'Bytes sent over gRPC.', () => grpcBytes().sentBytes);
     this.#timings = timed ? handlingSeconds(this.registry) : null;
+  }
+
+  /** To be called once, by the port that has these counts. */
+  includeBytes(bytes: () => GrpcBytes): void {
+    const scraped = this.#scraped;
+    scraped.counter(
+      'etcd_network_client_grpc_received_bytes_total',
+      'Bytes received over gRPC.',
+      () => bytes().receivedBytes,
+    );
+    scraped.counter('etcd_network_client_grpc_sent_bytes_total', 'Bytes sent over gRPC.', () => bytes().sentBytes);
   }
 
   /** To be given to `unary` and `handled` when the call has ended. */

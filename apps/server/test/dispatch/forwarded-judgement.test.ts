@@ -47,7 +47,7 @@ beforeEach(async () => {
     callPeer: (_to: number, body: Uint8Array) => leader.answer(body),
   });
   const readBarrier = async (): Promise<void> => news();
-  const metrics = { rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) };
+  const metrics = { rpcs: new RpcCounts() };
   const replay = { over: true };
   const member = {
     state,

@@ -111,7 +111,7 @@ beforeEach(async () => {
     }),
     metrics: {
       counts: new MemberCounts(),
-      rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })),
+      rpcs: new RpcCounts(),
       operations: new OperationTimings(),
     },
   } as unknown as Member;

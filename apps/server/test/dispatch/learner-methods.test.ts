@@ -30,7 +30,7 @@ describe.each([
   table.addStream(leaseKeepAlive, opened);
   table.addStream(snapshot, opened);
   table.add(put, () => expect.fail('it is called'));
-  const metrics = { rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) };
+  const metrics = { rpcs: new RpcCounts() };
   const member = {
     isLearner: true,
     isReader,

@@ -44,7 +44,7 @@ export class RenewalMember {
       node: this.node,
       state: this.#state,
       config: { electionTimeoutMs: 1000, maxRequestBytes: 1024, initialRootPassword: null },
-      metrics: { counts: { leasesRenewed: 0 }, rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) },
+      metrics: { counts: { leasesRenewed: 0 }, rpcs: new RpcCounts() },
       replay: { over: true },
       convertError: Member.prototype.convertError,
       findings: { isWithheld: () => false, identity: { secondLeader: null } },

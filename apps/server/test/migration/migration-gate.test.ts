@@ -17,7 +17,7 @@ function lateMember(flags = {}): Member {
   const config = { initialRootPassword: null, ...flags };
   const mvcc = { revision: 1, auth: { enabled: false, revision: 1 }, stats: () => ({ leases: 0 }) };
   const state = Object.assign(new EventEmitter(), { mvcc, ladder: { migration: { isClosed: false, record: null } } });
-  const metrics = { rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) };
+  const metrics = { rpcs: new RpcCounts() };
   const findings = { isWithheld: () => false, identity: { secondLeader: null } };
   return { state, config, metrics, findings, node: new EventEmitter(), replay: { over: true } } as unknown as Member;
 }
