@@ -5,13 +5,7 @@
  */
 
 import { relative } from 'node:path';
-import {
-  type DataDirectory,
-  hasPeers,
-  type KnownMembers,
-  matchLogAndState,
-  refetchLog,
-} from '@understudy/cluster/internal/directory';
+import { type DataDirectory, hasPeers, type KnownMembers, reconcileLog } from '@understudy/cluster/internal/directory';
 import type { MvccOptions } from '@understudy/mvcc';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';
@@ -86,15 +80,13 @@ export async function openState(
     });
   const state = await open();
   try {
-    const agreement = matchLogAndState(log, state.durable);
-    if (agreement.kind !== 'state-behind') await dropKeptLogs(states);
-    if (agreement.kind === 'agree') return state;
-    if (agreement.kind === 'log-behind') {
-      const refuse = (damage: string): Error => damagedLogError(config.dataDir, damage);
-      await refetchLog({ logger: place.logger, refuse }, context, state.durable, agreement.damage);
+    const refuse = (damage: string): Error => damagedLogError(config.dataDir, damage);
+    const behind = await reconcileLog({ logger: place.logger, refuse }, context, state.durable);
+    if (behind === null) {
+      await dropKeptLogs(states);
       return state;
     }
-    reportOrRefuse(agreement.damage);
+    reportOrRefuse(behind);
     // An empty state has nothing to set aside, and each restart would add one.
     if (state.durable.index === 0) return state;
   } catch (error) {

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { WalError, WalLevel, type WalLevelOptions } from '@understudy/wal-level';
 import type { KnownMembers } from './known-members.js';
+import { matchLogAndState } from './log-and-state.js';
 
 export interface LogRepairDeps {
   readonly logger: Record<'warn' | 'error', (fields: object, text: string) => void>;
@@ -64,15 +65,23 @@ function asDamage(error: unknown): WalError {
   throw error;
 }
 
-/** For a log that ends before its state. It may be an older copy, without the member's latest votes. */
-export async function refetchLog(
+/**
+ * Checks that a log and a state belong together, and refetches a log that ends before the state. If the state ends before
+ * the log begins, this resolves with that damage, and otherwise with null.
+ */
+export async function reconcileLog(
   { logger, refuse }: LogRepairDeps,
   { log, known }: { readonly log: WalLevel; readonly known: KnownMembers },
   durable: SnapshotMeta,
-  damage: string,
-): Promise<void> {
+): Promise<string | null> {
+  const match = matchLogAndState(log, durable);
+  if (match.kind === 'agree') return null;
+  const { damage } = match;
+  if (match.kind === 'state-behind') return damage;
   if (!canRecoverFromPeers(known)) throw refuse(damage);
   logger.error({ damage }, 'the log is behind its state: this member refetches the lost entries from its peers');
+  // It may be an older copy, without the member's latest votes.
   const recovery = { reason: damage, highWaterIndex: durable.index, highWaterTerm: durable.term, voteProven: false };
   await promisify(log.beginRecovery).call(log, recovery);
+  return null;
 }

@@ -43,13 +43,12 @@ export interface MachineHost<Member extends MemberMode, Standby extends StandbyM
 
 /** The storage and the services for one start of a member. The methods are called in this order. */
 export interface MemberHost<Mode extends MemberMode> {
-  /** For a new log. */
   readonly logOptions: WalLevelOptions;
   readonly onLogSync?: WalLevelDeps['onSync'];
   /** Resolves with true if it has filled the empty directory from a backup. */
   restore?(plan: MemberPlan): Promise<boolean>;
   /** Opens an existing log, and repairs it if necessary. */
-  openLog(wal: WalLevelDeps): Promise<WalLevel>;
+  openLog(wal: WalLevelDeps, options: WalLevelOptions): Promise<WalLevel>;
   /** Rejects if the directory must not be used with these ids. The log has not been changed or created yet. */
   checkIds?(ids: Pick<StoredIdentity, 'clusterId' | 'memberId'>): Promise<void>;
   /** Opens the state, and checks that it belongs to the log. */

@@ -75,7 +75,7 @@ async function start<Mode extends MemberMode>(
   };
   if (plan !== null) await host.checkIds?.(plan);
   const created = plan && (await createLog(machine, wal, host.logOptions, plan));
-  const log = created?.log ?? (await host.openLog(wal));
+  const log = created?.log ?? (await host.openLog(wal, host.logOptions));
   let close = (): Promise<unknown> => closeLog(log);
   try {
     const opened = created ?? (await resumeLog(machine, log, rolledBack, () => host.checkIds?.(log.identity)));

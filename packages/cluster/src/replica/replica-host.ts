@@ -3,10 +3,9 @@
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { WalLevel } from '@understudy/wal-level';
 import { connectAsStandby } from '../channel/standby-channel.js';
-import { hasPeers, type LogRepairDeps, openOrRepairLog, refetchLog } from '../directory/damage.js';
+import { hasPeers, type LogRepairDeps, openOrRepairLog, reconcileLog } from '../directory/damage.js';
 import { dataDirectoryOf } from '../directory/data-directory.js';
 import { type KnownMembers, readKnownMembers } from '../directory/known-members.js';
-import { matchLogAndState } from '../directory/log-and-state.js';
 import type { MachineHost, MemberHost } from '../machine/host.js';
 import type { OpenedLog } from '../member/member-log.js';
 import { formatId } from '../records/member-id.js';
@@ -89,10 +88,10 @@ function memberHost<State extends ReplicaState>(
   return {
     logOptions: LOG_OPTIONS,
     restore: (plan) => restoreMember(config, plan, LOG_OPTIONS),
-    openLog: (wal) =>
+    openLog: (wal, logOptions) =>
       openOrRepairLog({
         ...repair,
-        open: (options) => WalLevel.open(wal, { ...LOG_OPTIONS, ...options }),
+        open: (options) => WalLevel.open(wal, { ...logOptions, ...options }),
         readApplied: () => readDurable(config),
         findKnown: async () => (await readKnownMembers(dataDirectoryOf(dataDir).member, disk)) ?? NOBODY,
       }),
@@ -130,11 +129,10 @@ async function openState<State extends ReplicaState>(
     commands,
   });
   try {
-    const match = matchLogAndState(opened.log, state.durable);
-    if (match.kind === 'log-behind') await refetchLog(repair, opened, state.durable, match.damage);
+    const damage = await reconcileLog(repair, opened, state.durable);
     // An empty state is replaced by the snapshot of a peer.
-    if (match.kind === 'state-behind' && (state.durable.index > 0 || !hasPeers(opened.known)))
-      throw stateBehindError(dataDir, match.damage);
+    if (damage !== null && (state.durable.index > 0 || !hasPeers(opened.known)))
+      throw stateBehindError(dataDir, damage);
     return state;
   } catch (error) {
     await state.close().catch(() => undefined);

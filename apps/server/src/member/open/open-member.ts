@@ -101,7 +101,7 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
     logOptions: logOptions(config),
     onLogSync: (durationMs, bytes) => timings.walSynced(durationMs, bytes),
     restore: (plan) => bootstrapFromBackup(deps, config, plan),
-    openLog: (wal) => openLog(deps, config, wal),
+    openLog: (wal, options) => openLog(deps, config, wal, options),
     checkIds: (ids) => refuseMarked(dataDir, ids, disk),
     openState: async (opened) => {
       states = await StateDirectory.open(directory.state, disk);
@@ -149,10 +149,14 @@ function logOptions({ walEngine, walParanoid }: Config): WalLevelOptions {
   return { engine: walEngine, paranoid: walParanoid, tailBytes: LOG_TAIL_BYTES, readCacheBytes: LOG_READ_CACHE_BYTES };
 }
 
-async function openLog({ logger, peerPort }: StorageDeps, config: Config, wal: WalLevelDeps): Promise<WalLevel> {
+async function openLog(
+  { logger, peerPort }: StorageDeps,
+  config: Config,
+  wal: WalLevelDeps,
+  options: WalLevelOptions,
+): Promise<WalLevel> {
   const ask = (): Promise<ClusterReport[]> => findCluster(otherUrls(config), peerPort.dial);
   const memberDirectory = dataDirectoryOf(config.dataDir).member;
-  const options = logOptions(config);
   const log = await openExistingLog({ wal, memberDirectory, logger, ask }, config, options);
   if (log.engine !== options.engine) {
     logger.info(
