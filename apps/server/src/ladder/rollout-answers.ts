@@ -1,6 +1,6 @@
 /** The leader's answers to machines that have just started, and ask whether a rollout may go on. */
 
-import type { Automation } from '@understudy/cluster/internal/ladder';
+import { type Automation, answeredWithin } from '@understudy/cluster/internal/ladder';
 import type { TimeLimit } from '@understudy/cluster/internal/machine';
 import { type ClusterView, checkRollout } from '@understudy/membership';
 import type { Member } from '../member/member.js';
@@ -58,13 +58,7 @@ export class RolloutAnswers {
 
   /** A machine that is told to wait asks again, so a doubt costs little. */
   #strictView(): ClusterView {
-    const { node, config, id: own } = this.#member;
-    const view = this.#executor.view();
-    const limitMs = MISSED_HEARTBEATS * config.heartbeatIntervalMs;
-    const late = node.status().peers.filter(({ id, answeredMs }) => id !== own && (answeredMs ?? Infinity) > limitMs);
-    const members = view.members.map((one) =>
-      late.some(({ id }) => id === one.id) ? { ...one, answers: false } : one,
-    );
-    return { ...view, members };
+    const { node, config } = this.#member;
+    return answeredWithin(this.#executor.view(), node, MISSED_HEARTBEATS * config.heartbeatIntervalMs);
   }
 }

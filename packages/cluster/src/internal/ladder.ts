@@ -3,6 +3,7 @@
 export type { Automation } from '../ladder/automation.js';
 export { roleOf } from '../ladder/cluster-view.js';
 export type { LoggedDecision, PlanStats } from '../ladder/decision-log.js';
+export { answeredWithin } from '../ladder/fresh-view.js';
 export { RefusedChange } from '../ladder/member-commands.js';
 export { type NewMember, operatorChange } from '../ladder/operator-change.js';
 export { plannedChange } from '../ladder/planned-change.js';

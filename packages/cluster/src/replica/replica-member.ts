@@ -8,6 +8,7 @@ import { CALLS_PATH, type RemoteCall, type ServedChannel, serveCalls } from '../
 import { Channel, type Upgrade } from '../channel/channel.js';
 import { STANDBY_PATH, serveStandby, type VersionedReport } from '../channel/standby-channel.js';
 import { toClusterError } from '../channel/to-cluster-error.js';
+import { freshView } from '../ladder/fresh-view.js';
 import { type LeaveAnswer, MemberMode, type MemberStart } from '../machine/member-mode.js';
 import { ownFault } from '../member/health/faults.js';
 import { peerFaults } from '../member/health/peer-faults.js';
@@ -27,7 +28,6 @@ import { encodeEntry } from '../state/entries.js';
 import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
 import { type TableCommand, type TableOutcome, tableCommands } from '../tables/table-commands.js';
-import { freshView } from './fresh-view.js';
 import { IdentifiedProposals } from './identified-proposals.js';
 import { answerAsLeader, type LeaderRequest } from './leader-requests.js';
 import type { ReplicaConfig } from './options.js';
