@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { chartOf } from '../src/chart.js';
+import { chartOf, SHOWN } from '../src/chart.js';
 import { linesOf, readFigures, saveFigures, worseLines } from '../src/committed-figures.js';
 import { Comparison, type Line } from '../src/comparison.js';
 import { tableOf } from '../src/table.js';
@@ -60,7 +60,11 @@ test('saving replaces the measured scenarios, keeps the others with their machin
   const all = saveFigures(['a', 'b', 'never measured'], { a: measured }, file);
   expect(readFigures(file)).toEqual({ a: measured, b: kept });
   expect(linesOf(all).map(({ name }) => name)).toEqual(['new', 'ours alone', 'kept']);
-  expect(chartOf(linesOf(all)).match(/<rect /g)?.length).toBe(2);
+});
+
+test('the chart has all its bars, and inverts a figure of which less is better', () => {
+  expect(chartOf(linesOf(readFigures())).match(/<rect /g)).toHaveLength(Object.keys(SHOWN).length);
+  expect(chartOf([line('idle: memory', 'less', [4], [1])])).toContain('>0.25<');
 });
 
 test('the committed figures are from one kind of machine', () => {
