@@ -29,6 +29,8 @@ jobs:
           cache: ci
       - run: .ci/as-root .ci/run
       - run: .ci/check-skips
+      - name: No test needed a retry
+        run: if grep . .results/retried.txt; then exit 1; fi
 
   test:
     name: ${{ matrix.part }}
@@ -95,6 +97,8 @@ jobs:
           echo "$folder" >> "$GITHUB_PATH"
       - run: .ci/as-root npm run test:full -- "$PART"
       - run: .ci/check-skips
+      - name: No test needed a retry
+        run: if grep . .results/retried.txt; then exit 1; fi
       - name: Run the tests that need etcd 3.4
         if: matrix.part == 'migrations'
         run: .ci/as-root .ci/with-old-etcd

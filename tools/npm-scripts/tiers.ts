@@ -20,6 +20,8 @@ const RESULTS = join(ROOT, '.results');
 const LACKING = join(RESULTS, 'lacking.txt');
 /** For `.ci/check-skips`. */
 const UNEXPECTED_SKIPS = join(RESULTS, 'unexpected-skips.txt');
+/** For the nightly workflow. */
+const RETRIED = join(RESULTS, 'retried.txt');
 
 interface TierRun {
   readonly steps: readonly StepResult[];
@@ -57,12 +59,13 @@ export async function main([name, ...args]: readonly [keyof typeof TIERS, ...str
   console.log(replay);
   mkdirSync(RESULTS, { recursive: true });
   const reportPath = join(RESULTS, `${name}.json`);
-  for (const path of [reportPath, LACKING, UNEXPECTED_SKIPS]) rmSync(path, { force: true });
+  for (const path of [reportPath, LACKING, UNEXPECTED_SKIPS, RETRIED]) rmSync(path, { force: true });
   process.env['LACKING_FILE'] = LACKING;
 
   const { steps, counts, notes } = await tier.run(args);
   writeFileSync(reportPath, `${JSON.stringify({ tier: name, seed, ...counts, steps }, null, 2)}\n`);
   writeFileSync(UNEXPECTED_SKIPS, steps.flatMap(({ unexpectedSkips }) => unexpectedSkips).join('\n'));
+  writeFileSync(RETRIED, steps.flatMap(({ retried }) => retried).join('\n'));
 
   printSteps(steps);
   for (const line of [...notes, replay]) console.log(line);
