@@ -8,7 +8,7 @@ import { ROOT } from './src/root.mjs';
 import { runStep } from './src/tier-step.js';
 import { npmCommand } from './src/tool-command.mjs';
 
-const PACKAGES = ['raft-core', 'wal-level', 'membership', 'cluster'];
+const PACKAGES = ['raft-core', 'wal-level', 'membership', 'cluster', 'client'];
 const STRYKER_VERSION = '9.6.1';
 /** Inside the repository's node_modules, so that Stryker finds the repository's vitest. */
 const STRYKER_HOME = join(ROOT, 'node_modules', '.cache', `stryker-${STRYKER_VERSION}`);

@@ -389,6 +389,17 @@ describe('callers that share a lease', () => {
     expect((await other.get(resumed.key)).kv).toBeDefined();
   });
 
+  it("keep the lock if an earlier holder's release arrives late", async () => {
+    const { id: lease } = await client.lease.grant(600);
+    const first = await client.lock('l', { lease });
+    const txn = vi.spyOn(client, 'txn');
+    await first.release();
+    const [release] = txn.mock.lastCall!;
+    const next = await client.lock('l', { lease });
+    await other.txn(release);
+    expect((await other.get(next.key)).kv).toBeDefined();
+  });
+
   it('are not blocked by a release that failed', async () => {
     const { id: lease } = await client.lease.grant(600);
     const first = await client.lock('l', { lease });

@@ -63,6 +63,13 @@ it('keeps values of every length on a real disk, over several files and a restar
   expect((await systemDisk.list(folder)).filter((name) => name.endsWith('.values'))).toHaveLength(2);
 });
 
+it('keeps values apart that have adjacent offsets in different buffers', async () => {
+  const store = await open(new MemoryDisk());
+  const valueAt = (id: number): Buffer => Buffer.alloc(2000, `${id},`).subarray(1000 * id, 1000 * id + 1000);
+  await store.writeBorrowed([0, 1].map((id) => ({ type: 'put', key: keyOf(id), value: valueAt(id) })));
+  expect(await soundIds(store)).toEqual([0, 1]);
+});
+
 it('writes no file before it may, and then moves the long values there with a collection', async () => {
   const disk = new MemoryDisk();
   const store = await open(disk);
