@@ -1,7 +1,7 @@
 // Reads the response of one gRPC call from its HTTP/2 stream. What an end means for a retry is left to the caller.
 import type { ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
-import type { ProtocolError } from '../errors/protocol-error.js';
 import { GrpcMessageReader } from '../grpc/grpc-message-reader.js';
+import type { ProtocolError } from '../protocol-error.js';
 
 export type GrpcEnd =
   | { readonly kind: 'ok' }
