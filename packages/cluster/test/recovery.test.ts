@@ -14,7 +14,7 @@ import { systemDisk } from '@understudy/store';
 import { MemoryDisk } from '@understudy/store/testing';
 import { WalError, WalLevel, type WalLevelOptions } from '@understudy/wal-level';
 import { assert, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openOrRepairLog, refetchLog } from '../src/directory/damage.js';
+import { openOrRepairLog, reconcileLog } from '../src/directory/damage.js';
 import { dataDirectoryOf, setMemberAside } from '../src/directory/data-directory.js';
 import { type ForcedCluster, forceNewCluster } from '../src/directory/force-new-cluster.js';
 import { readKnownMembers } from '../src/directory/known-members.js';
@@ -153,8 +153,8 @@ describe('a damaged log', () => {
 });
 
 describe('an older copy of a log', () => {
-  it.each<[string, (log: WalLevel) => Promise<void>, number]>([
-    ['its state', (log) => refetchLog(REPAIR, { log, known: known(1, 2, 3) }, stateAt(5), 'behind'), 5],
+  it.each<[string, (log: WalLevel) => Promise<unknown>, number]>([
+    ['its state', (log) => reconcileLog(REPAIR, { log, known: known(1, 2, 3) }, stateAt(5)), 5],
     ['a peer', (log) => markVoteLost(log, REPAIR.logger, 'behind'), 2],
   ])('that %s reveals loses its vote, and its handshakes say so', async (_, reveal, highWaterIndex) => {
     const log = await openLog();

@@ -13,7 +13,7 @@ export function toStoreError(error: unknown, doing: string): StoreError {
 function codeOf(error: unknown, text: string): StoreErrorCode {
   // The binding passes on the operating system's text, not its error number.
   if (/no space left|disk quota exceeded|ENOSPC|EDQUOT/i.test(text)) return 'full';
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const { code } = Object(error) as { code?: unknown };
   if (code === 'LEVEL_IO_ERROR' && isLostFile(text)) return 'corrupted';
   switch (code) {
     case 'LEVEL_LOCKED':

@@ -172,11 +172,15 @@ export class Versions {
   get #areFieldsDue(): boolean {
     const { typed, appVersion } = this.#state;
     if (typed === null || this.#config.version > appVersion) return false;
-    return (typed.fields.hasAdditions || this.#mayRemove(typed)) && this.#reshapable !== null;
+    return (typed.fields.hasAdditions || this.#removals(typed, appVersion).length > 0) && this.#reshapable !== null;
   }
 
-  #mayRemove({ fields, shape }: DefinedState): boolean {
-    return fields.surplus.length > 0 && allHaveShape(this.#state.members.list(), shape);
+  /** The migration to this code's version may still need a field. */
+  #removals(typed: DefinedState, version: number): Reshape['removed'] {
+    const { members, appVersion } = this.#state;
+    const mayRemove =
+      typed.fields.surplus.length > 0 && version === this.#config.version && allHaveShape(members.list(), typed.shape);
+    return mayRemove ? typed.removals(version > appVersion) : [];
   }
 
   #raiseEntry(version: number): Uint8Array {
@@ -193,8 +197,7 @@ export class Versions {
 
   #reshapeEntry(typed: DefinedState, version: number): Uint8Array {
     const { shape, fields } = typed;
-    // The migration to a later version may still need a field.
-    const removed = version === this.#config.version && this.#mayRemove(typed) ? fields.removals() : [];
+    const removed = this.#removals(typed, version);
     const request: Reshape = { after: this.#state.applied.index, shape, version, added: fields.additions(), removed };
     return encodeEntry(RESHAPE, serialize(request));
   }

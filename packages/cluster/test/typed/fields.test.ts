@@ -97,3 +97,14 @@ it('migrate runs for each version, with the removed fields and before the nested
   expect(seen).toEqual([1, 2].map((version) => `${version} {"prices":{},"old":5,"top":1}`));
   expect(next.data).toEqual({ prices: { fee: 2 }, top: 1 });
 });
+
+it('a release that has migrate, but has forgotten its version, keeps the fields to migrate', () => {
+  const next = start({ quota: 0 }, start({ limit: 10 }).serialize(), () => undefined);
+  expect([next.removals(false), next.removals(true)]).toEqual([[], [[['limit'], '10']]]);
+});
+
+it('a migrate that returns a new state is refused, and one that returns what it has assigned is not', () => {
+  const initial = { order: { cents: 0 } };
+  expect(() => start(initial, undefined, (state) => ({ ...state })).checkUpgrade(0, 1)).toThrow('in place');
+  expect(() => start(initial, undefined, (state) => (state.order = { cents: 1 })).checkUpgrade(0, 1)).not.toThrow();
+});

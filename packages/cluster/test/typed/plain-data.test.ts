@@ -2,6 +2,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { defineState } from '../../src/index.js';
 import { unwrapResult } from '../../src/state/typed/command-result.js';
+import { inOwnRealm } from '../../src/state/typed/encoding.js';
 import { findFlaw } from '../../src/state/typed/plain-data.js';
 import { copyValue } from '../../src/state/values.js';
 
@@ -65,6 +66,7 @@ it('data of another realm, as under Jest, is plain, is copied, and has the same 
   Object.assign(state.data, foreign);
   expect(state.digest?.()).toBe(digest);
   expect(copyValue(foreign).map.get(1)).toHaveLength(1);
+  expect(inOwnRealm(foreign)).toStrictEqual(create());
 });
 
 it.each([Buffer.alloc(8), new Uint8Array(8), new Float64Array(1)])(

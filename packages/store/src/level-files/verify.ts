@@ -140,7 +140,9 @@ async function ifAny<Content>(reading: Promise<Content>): Promise<Content | null
   try {
     return await reading;
   } catch (error) {
-    if (error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'EISDIR')) return null;
+    // Under Jest, Node's errors are not instances of `Error`.
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'EISDIR') return null;
     throw error;
   }
 }

@@ -53,6 +53,6 @@ export function toWalError(error: unknown, doing: string): WalError {
     }
     return new WalError(error.code, message, { cause: error });
   }
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const { code } = Object(error) as { code?: unknown };
   return new WalError(code === 'ENOSPC' || code === 'EDQUOT' ? 'full' : 'io', message, { cause: error });
 }

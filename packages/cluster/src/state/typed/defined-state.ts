@@ -7,10 +7,10 @@ import type { LoggedCommand, MemoryState } from '../contracts.js';
 import { MissingCommandError } from '../older-code.js';
 import { wrapReturned, wrapThrown } from './command-result.js';
 import { PartialDigest, wholeDigest } from './digest.js';
-import { decodeCommand } from './encoding.js';
+import { decodeCommand, inOwnRealm } from './encoding.js';
 import type { Initial } from './initial.js';
 import { type AddedField, KnownFields, type RemovedField } from './known-fields.js';
-import { describePaths } from './shape.js';
+import { describePaths, isRecord } from './shape.js';
 
 /**
  * Each function changes `state` in place, and must be synchronous and deterministic. A throw rejects the call, but undoes
@@ -68,6 +68,11 @@ export class DefinedState<Data extends object = object> implements MemoryState {
     return this.#code.migrate !== undefined;
   }
 
+  /** If an app has `migrate`, its release may only have forgotten to raise the version, and will need the old fields. */
+  removals(isRaise: boolean): RemovedField[] {
+    return this.fields.removals(this.hasMigrate && !isRaise);
+  }
+
   apply({ index, data, version = 0 }: LoggedCommand): unknown {
     const [name, input] = decodeCommand(data);
     const { commands } = this.#code;
@@ -95,6 +100,7 @@ export class DefinedState<Data extends object = object> implements MemoryState {
       after,
     );
     this.fields.remove(removed);
+    if (version > from) this.fields.onNewVersion(index);
     this.fields.compareWithCode();
   }
 
@@ -103,7 +109,7 @@ export class DefinedState<Data extends object = object> implements MemoryState {
    * then stops the first machine of a deploy, and not all of them at its end.
    */
   checkUpgrade(from: number, to: number): void {
-    if (this.hasMigrate && from < to) this.#migrate(deserialize(serialize(this.data)), from, to);
+    if (this.hasMigrate && from < to) this.#migrate(inOwnRealm(deserialize(serialize(this.data))), from, to);
     else if (this.fields.unfillable.length > 0)
       throw invalidArgument(
         'initial',
@@ -122,7 +128,7 @@ export class DefinedState<Data extends object = object> implements MemoryState {
 
   restore(bytes: Uint8Array): void {
     // Bytes in the data are views of the input, so that is copied.
-    const [texts, data, details] = deserialize(Buffer.from(bytes));
+    const [texts, data, details] = inOwnRealm(deserialize(Buffer.from(bytes)));
     this.data = data;
     this.fields = new KnownFields(this.#code.initial, data, { texts, details });
     if (!this.followsLog) this.fields.settleAlone();
@@ -144,13 +150,21 @@ export class DefinedState<Data extends object = object> implements MemoryState {
     if (migrate === undefined) return;
     for (let version = from + 1; version <= to; version++) {
       try {
-        refusePromise(migrate(data, version), 'migrate');
+        if (isCopyOf(data, refusePromise(migrate(data, version), 'migrate')))
+          throw new TypeError('migrate must change the state in place, but returned a new one');
       } catch (cause) {
         const text = `migrate: it has thrown for version ${version}, and nothing of it was saved: ${String(cause)}. Start code with a corrected migrate`;
         throw new ClusterError('invalid-argument', text, { cause });
       }
     }
   }
+}
+
+/** An arrow function may also return a part of the state by accident, as that of an assignment. */
+function isCopyOf(data: object, result: unknown): boolean {
+  if (result === data || !isRecord(result) || Object.values(data).includes(result)) return false;
+  const names = Object.keys(result);
+  return names.length > 0 && names.every((name) => Object.hasOwn(data, name));
 }
 
 function refusePromise(result: unknown, name: string): unknown {

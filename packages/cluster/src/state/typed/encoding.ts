@@ -4,6 +4,7 @@ import { DefaultDeserializer, serialize } from 'node:v8';
 import { invalidArgument } from '../../runtime/errors.js';
 import { copyView, fitsJson } from '../values.js';
 import { findFlaw, type Loss } from './plain-data.js';
+import { Walk } from './walk.js';
 
 const CLONE_START = 0xff;
 const UTF8 = new TextDecoder();
@@ -36,7 +37,20 @@ export function encodeValue(name: string, value: unknown, refused: readonly Loss
 export function decodeValue<Value>(bytes: Uint8Array): Value {
   const deserializer = new CopyingDeserializer(bytes);
   deserializer.readHeader();
-  return deserializer.readValue();
+  return inOwnRealm(deserializer.readValue());
+}
+
+/** Jest gives tests their own built-in classes, but Node creates instances of the original ones. Changes a new clone in place. */
+export function inOwnRealm<Value>(clone: Value): Value {
+  if (clone instanceof Object) return clone;
+  const adopt = (value: unknown): string => {
+    const isForeign = Object(value) === value && !(value instanceof Object);
+    const own = isForeign && Reflect.get(globalThis, Object.getPrototypeOf(value).constructor.name);
+    if (own) Object.setPrototypeOf(value, own.prototype);
+    return '';
+  };
+  new Walk(clone, '', { begin: adopt }).advance(Number.POSITIVE_INFINITY);
+  return clone;
 }
 
 /** Node documents this method for subclasses, but its types lack it. */

@@ -81,8 +81,12 @@ export class KnownFields {
     return paths.map((path) => [path, this.#initial.valueAt(path)]);
   }
 
-  removals(): RemovedField[] {
-    return this.surplus.slice(0, MAX_REMOVED_AT_ONCE).map((path) => this.#asRemoved(path));
+  /** A field is recent if an entry has added it since the last migration. */
+  removals(onlyRecent = false): RemovedField[] {
+    const isRecent = (path: Path): boolean => (shapeAt(this.#known, path)?.index ?? 0) > (this.#known.index ?? 0);
+    return (onlyRecent ? this.surplus.filter(isRecent) : this.surplus)
+      .slice(0, MAX_REMOVED_AT_ONCE)
+      .map((path) => this.#asRemoved(path));
   }
 
   /** `index` is that of the entry, and `after` what its proposer had applied. */
@@ -105,6 +109,10 @@ export class KnownFields {
       if (this.#hasText(path, text)) deleteValue(this.#data, path);
       setShape(this.#known, path, undefined);
     }
+  }
+
+  onNewVersion(index: number): void {
+    this.#known.index = index;
   }
 
   /** To be called after `add` and `remove`. It sets the provisional fields. */

@@ -14,7 +14,7 @@ export interface Shape {
   inner?: Map<Key, Shape>;
   /** The canonical text of the initial value. A field without it is never removed. */
   text?: string | undefined;
-  /** The entry that added the field. */
+  /** The entry that added the field; at the root, that of the last migration. */
   index?: number;
 }
 
