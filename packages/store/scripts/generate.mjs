@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import loadWabt from 'wabt';
 
-const SOURCE = 'crc32c-shortener.wat';
+const SOURCE = 'crc32c.wat';
 const TARGET = new URL('../src/gen/crc32c-wasm.ts', import.meta.url);
 
 const wabt = await loadWabt();

@@ -1,20 +1,20 @@
 /**
- * CRC32C (Castagnoli, reflected polynomial 0x82F63B78) by table. Long inputs are shortened first, which is several times
+ * CRC32C (Castagnoli, reflected polynomial 0x82F63B78) by table. Long inputs go to WebAssembly, which is several times
  * as fast. A native addon takes 12 MB of memory, and the cost of its call makes it slower up to a kilobyte.
  */
-import { MAX_INPUT_BYTES, Shortener } from './crc32c-shortener.js';
+import { MAX_INPUT_BYTES, WasmCrc32c } from './wasm-crc32c.js';
 
 const POLYNOMIAL = 0x82f63b78;
 const TABLES = buildTables();
-/** From this length on, the copy that shortening needs is worth its cost. */
-const LONG_BYTES = 512;
+/** From this length on, the copy into WebAssembly's memory is worth its cost. */
+const LONG_BYTES = 128;
 
 /** Element k is what 2^k more bytes multiply a checksum by. The highest bit stands for x^0, so the first one is x^8. */
 const SHIFTS = new Int32Array(32).fill(1 << 23);
 for (let k = 1; k < SHIFTS.length; k++) SHIFTS[k] = multiply(SHIFTS[k - 1] as number, SHIFTS[k - 1] as number);
 
 /** Undefined until the first long input. */
-let shortener: Shortener | null | undefined;
+let wasm: WasmCrc32c | null | undefined;
 
 /** Table k at offset 256 * k: the checksum of a byte followed by k zero bytes. */
 function buildTables(): Int32Array {
@@ -36,7 +36,7 @@ function buildTables(): Int32Array {
  * `crc32c(b, crc32c(a))` is the checksum of a followed by b.
  */
 export function crc32c(bytes: Uint8Array, seed = 0, from = 0, to = bytes.length): number {
-  const isLong = to - from >= LONG_BYTES && to <= bytes.length;
+  const isLong = to - from >= LONG_BYTES && from >= 0 && to <= bytes.length;
   return ~(isLong ? overLong(~seed, bytes, from, to) : overBytes(~seed, bytes, from, to)) >>> 0;
 }
 
@@ -60,16 +60,12 @@ function multiply(a: number, b: number): number {
 }
 
 function overLong(before: number, bytes: Uint8Array, from: number, to: number): number {
-  if (shortener === undefined) shortener = Shortener.create();
+  if (wasm === undefined) wasm = WasmCrc32c.create(TABLES);
+  if (wasm === null) return overBytes(before, bytes, from, to);
   let crc = before;
-  let at = from;
-  while (shortener !== null && to - at >= LONG_BYTES) {
-    const length = Math.min(to - at, MAX_INPUT_BYTES);
-    const resultBytes = shortener.shorten(crc, new Uint8Array(bytes.buffer, bytes.byteOffset + at, length));
-    crc = overBytes(0, shortener.memory, shortener.resultAt, shortener.resultAt + resultBytes);
-    at += length;
-  }
-  return overBytes(crc, bytes, at, to);
+  for (let at = from; at < to; at += MAX_INPUT_BYTES)
+    crc = wasm.update(crc, bytes, at, Math.min(to, at + MAX_INPUT_BYTES));
+  return crc;
 }
 
 /** `table` is the offset of the table for the word's last byte. */

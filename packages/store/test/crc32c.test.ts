@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Shortener } from '../src/crc32c-shortener.js';
 import { crc32c } from '../src/index.js';
 import { joinCrc32c } from '../src/internal/index.js';
+import { WasmCrc32c } from '../src/wasm-crc32c.js';
 
 /** The definition, one bit a step. */
 function bitwise(bytes: Uint8Array): number {
@@ -46,7 +46,7 @@ afterEach(() => {
 });
 
 test('long inputs are shortened, and give what the definition gives', () => {
-  expect(Shortener.create()).not.toBeNull();
+  expect(WasmCrc32c.create(new Int32Array(0))).not.toBeNull();
   for (const length of LENGTHS) {
     expect(crc32c(LONG, crc32c(LONG, 0, 0, 3), 3, 3 + length)).toBe(bitwise(LONG.subarray(0, 3 + length)));
   }
@@ -62,7 +62,7 @@ test('a process without WebAssembly gets the same checksums', async () => {
   vi.resetModules();
   const fresh = await import('../src/crc32c.js');
   vi.stubGlobal('WebAssembly', undefined);
-  expect(Shortener.create()).toBeNull();
+  expect(WasmCrc32c.create(new Int32Array(0))).toBeNull();
   expect(fresh.crc32c(LONG)).toBe(bitwise(LONG));
 });
 
