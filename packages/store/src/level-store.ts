@@ -30,6 +30,8 @@ const FIRST = Uint8Array.of(0);
 const BEHIND_ALL = new Uint8Array(64).fill(0xff);
 /** What a table needs for a record besides its key and value. */
 const RECORD_BYTES = 16;
+/** A shorter list gains little from a chained batch, and may have large values, whose memory that would keep. */
+const MIN_CHAINED_WRITES = 128;
 const NO_RECORDS: readonly StoreRecord[] = Object.freeze([]);
 
 /**
@@ -38,9 +40,26 @@ const NO_RECORDS: readonly StoreRecord[] = Object.freeze([]);
  * useless here, and this class calls the implementation's own method directly.
  */
 class RawLevel extends Level<Uint8Array, Uint8Array> {
+  /** LevelDB frees a chained batch only when V8 collects it, so this one serves all long lists. */
+  #reused: NativeBatch | undefined;
+
+  /** No other call of it may be running. */
   writeBatch(writes: readonly StoreWrite[], options: { readonly sync: boolean }): Promise<void> {
+    if (writes.length >= MIN_CHAINED_WRITES) return this.#writeChained(writes, options);
     const hook = this as unknown as { _batch(writes: readonly StoreWrite[], options: object): Promise<void> };
     return hook._batch(writes, options);
+  }
+
+  /** For a list, the native code looks up each field of each write by its name, which costs more than a call for each write. */
+  #writeChained(writes: readonly StoreWrite[], options: object): Promise<void> {
+    this.#reused ??= this.batch() as unknown as NativeBatch;
+    const batch = this.#reused;
+    batch._clear();
+    for (const write of writes) {
+      if (write.type === 'put') batch._put(write.key, write.value);
+      else batch._del(write.key);
+    }
+    return batch._write(options);
   }
 
   /**
@@ -87,6 +106,14 @@ class RawLevel extends Level<Uint8Array, Uint8Array> {
 }
 
 type ChainedBatch = ReturnType<RawLevel['batch']>;
+
+/** The methods that an implementation of `abstract-level` supplies for a chained batch. */
+interface NativeBatch {
+  _put(key: Uint8Array, value: Uint8Array): void;
+  _del(key: Uint8Array): void;
+  _clear(): void;
+  _write(options: object): Promise<void>;
+}
 
 interface CopiedBatch {
   write(options: { readonly sync: boolean }): Promise<void>;
