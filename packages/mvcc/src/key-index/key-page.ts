@@ -69,7 +69,8 @@ export class KeyPage {
     const row = this.free.pop() ?? this.newRow();
     this.rows.setUint32(row * ROW_BYTES + Row.nameAt, this.namesEnd, true);
     this.rows.setUint32(row * ROW_BYTES + Row.nameLength, key.length, true);
-    for (let i = 0; i < key.length; i++) this.names[this.namesEnd + i] = key.charCodeAt(i);
+    const { names, namesEnd } = this;
+    for (let i = 0; i < key.length; i++) names[namesEnd + i] = key.charCodeAt(i);
     this.namesEnd += key.length;
     this.nameBytes += key.length;
     return row;
@@ -158,6 +159,11 @@ export class KeyPage {
   /** Into new memory, without the names of removed keys. */
   private moveNames(bytes: number): void {
     const names = Buffer.allocUnsafeSlow(bytes);
+    if (this.nameBytes === this.namesEnd) {
+      this.names.copy(names, 0, 0, this.namesEnd);
+      this.names = names;
+      return;
+    }
     let end = 0;
     for (let row = 0; row < this.length; row++) {
       const at = end;

@@ -3,6 +3,7 @@
  * counting a range, or finding its last keys or a page of it, costs a descent and not a scan. After a key becomes live
  * or dead, call `addLive`.
  */
+import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import type { KeyEntry } from './key-entry.js';
 import type { KeyPage } from './key-page.js';
 import { KeyTable } from './key-table.js';
@@ -26,6 +27,13 @@ export class KeyTree {
   private readonly taken: number[] = [];
   /** Where `addLive` has left the path; null if it has changed since. Keys are often deleted in their order. */
   private lastCounted: Leaf | null = null;
+  /** The end of the path, which is that of all keys in [from, to); null if the tree's nodes have changed since. */
+  private reached: Leaf | null = null;
+  private reachedFrom = '';
+  private reachedTo = END_OF_KEYS;
+  /** The key that `getToWrite` has missed last, and its place in `reached`; null after any other descent. */
+  private missed: string | null = null;
+  private missedAt = 0;
   /** All entries, including dead ones. */
   size = 0;
   /** The length of all dead keys together. */
@@ -42,6 +50,16 @@ export class KeyTree {
     return at < 0 ? undefined : this.table.entry(ids[at] as number);
   }
 
+  /** Like `get`. If the key is missing and is inserted next, that needs no second search. */
+  getToWrite(key: string): KeyEntry | undefined {
+    const { ids } = this.descend(key);
+    const at = this.table.search(ids, key);
+    if (at >= 0) return this.table.entry(ids[at] as number);
+    this.missed = key;
+    this.missedAt = ~at;
+    return undefined;
+  }
+
   /** The leaf that contains `key` or would contain it. Greater keys are in this leaf and the following ones. */
   leafFor(key: string): Leaf {
     let node = this.root;
@@ -54,9 +72,11 @@ export class KeyTree {
 
   /** The key must not be in the tree. `entry` is from `table.add`, and has its first version. */
   insert(key: string, entry: KeyEntry): void {
-    const leaf = this.descend(key);
-    const at = this.table.lowerBound(leaf.ids, key);
-    insertAt(leaf.ids, at, entry.id);
+    if (this.missed !== key) this.getToWrite(key);
+    this.missed = null;
+    const leaf = this.reached as Leaf;
+    const at = this.missedAt;
+    insertId(leaf.ids, at, entry.id);
     this.size++;
     if (entry.live) this.countOnPath(leaf, 1, entry.main);
     else this.deadNameBytes += key.length;
@@ -144,17 +164,25 @@ export class KeyTree {
     return live;
   }
 
+  /** Keys that are written one after the other are often in the same leaf. */
   private descend(key: string): Leaf {
     this.lastCounted = null;
+    this.missed = null;
+    if (this.reached !== null && this.reachedFrom <= key && key < this.reachedTo) return this.reached;
+    this.reachedFrom = '';
+    this.reachedTo = END_OF_KEYS;
     let node = this.root;
     for (let level = 0; level < this.height; level++) {
       const inner = node as Inner;
       const child = childFor(inner.separators, key);
       this.path[level] = inner;
       this.taken[level] = child;
+      if (child > 0) this.reachedFrom = inner.separators[child - 1] as string;
+      if (child < inner.separators.length) this.reachedTo = inner.separators[child] as string;
       node = inner.children[child] as TreeNode;
     }
-    return node as Leaf;
+    this.reached = node as Leaf;
+    return this.reached;
   }
 
   private countOnPath(leaf: Leaf, change: number, revision: number): void {
@@ -183,6 +211,7 @@ export class KeyTree {
 
   /** Inserts `right`, which was split off `left`, into the node at `level` of the path. */
   private addChild(level: number, left: TreeNode, separator: string, right: TreeNode): void {
+    this.reached = null;
     if (level < 0) {
       const root = new Inner();
       root.separators.push(separator);
@@ -213,6 +242,7 @@ export class KeyTree {
 
   /** After a removal at the end of the path: merges small nodes with a neighbour if both fit into one. */
   private refill(): void {
+    this.reached = null;
     for (let level = this.height - 1; level >= 0; level--) {
       const parent = this.path[level] as Inner;
       const at = this.taken[level] as number;
@@ -251,6 +281,13 @@ function mergeChildren(parent: Inner, at: number): boolean {
 /** An empty node is always merged. */
 function fitTogether(left: number, right: number): boolean {
   return left + right <= MERGED_CAPACITY || left === 0 || right === 0;
+}
+
+/** If it shared its code with `insertAt`, V8 would treat the ids as objects, and copy them several times as slowly. */
+function insertId(ids: number[], at: number, id: number): void {
+  ids.push(id);
+  for (let i = ids.length - 1; i > at; i--) ids[i] = ids[i - 1] as number;
+  ids[at] = id;
 }
 
 function insertAt<T>(list: T[], at: number, value: T): void {

@@ -71,7 +71,7 @@ export class KvState {
     const key = keyOf(keyBytes);
     const main = this.revision + 1;
     const sub = this.changes++;
-    const found = this.index.get(key);
+    const found = this.index.getToWrite(key);
     const lived = found?.live === true;
     const createRevision = lived ? found.createRevision : main;
     const version = lived ? found.version + 1 : 1;
@@ -129,7 +129,7 @@ export class KvState {
     checksum: number,
     size: number,
   ): void {
-    const entry = this.addVersion(key, this.index.get(key), main, mark, createRevision, version, checksum, size);
+    const entry = this.addVersion(key, this.index.getToWrite(key), main, mark, createRevision, version, checksum, size);
     this.leases.attach(entry, lease === 0n ? null : (this.leases.get(lease) ?? null));
   }
 
