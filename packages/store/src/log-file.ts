@@ -73,8 +73,9 @@ export async function openLogFile(
       return new Uint8Array(bytes.buffer, bytes.byteOffset, readSync(descriptor, bytes, 0, length, position));
     },
     read(position, length, done) {
-      read(descriptor, new Uint8Array(length), 0, length, position, (error, count, bytes) => {
-        if (error === null) done(null, bytes.subarray(0, count));
+      // Zeros would be overwritten at once.
+      read(descriptor, Buffer.allocUnsafeSlow(length), 0, length, position, (error, count, bytes) => {
+        if (error === null) done(null, new Uint8Array(bytes.fill(0, count).buffer, 0, count));
         else done(error, null);
       });
     },

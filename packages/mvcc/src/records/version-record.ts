@@ -19,6 +19,7 @@ const LEASE_AT = 34;
 const KEY_LENGTH_AT = 42;
 const KEY_AT = 46;
 const NO_BYTES = new Uint8Array(0);
+const { latin1Slice } = Buffer.prototype as { latin1Slice(this: Uint8Array, from: number, to: number): string };
 
 export function putSize(key: Uint8Array, value: Uint8Array): number {
   return KEY_AT + key.length + value.length;
@@ -118,6 +119,11 @@ export function leaseOf(record: Uint8Array): bigint {
 
 export function keyBytesOf(record: Uint8Array): Uint8Array {
   return record.subarray(KEY_AT, KEY_AT + keyLengthOf(record));
+}
+
+/** As in `keyOf`. Node's method takes any bytes, so this needs no `Buffer` and no view of the key. */
+export function keyOfRecord(record: Uint8Array): string {
+  return latin1Slice.call(record, KEY_AT, KEY_AT + keyLengthOf(record));
 }
 
 /** The key of the record at `at`, as in `keyOf`. */

@@ -3,7 +3,6 @@
  * record, and at the end the sum over all. If a check fails, the state is damaged and is not opened.
  */
 import type { StoreCursor, StoreRecord } from '@understudy/store';
-import { keyOf } from '../contracts/key-bytes.js';
 import type { Damage } from '../contracts/mvcc-error.js';
 import { damageAt, damageOfSum, verifyRecord } from '../records/record-damage.js';
 import { isNamedKind, kindOfKey, readUint32 } from '../records/record-key.js';
@@ -13,7 +12,7 @@ import {
   checksumOf,
   createRevisionOf,
   isTombstone,
-  keyBytesOf,
+  keyOfRecord,
   leaseOf,
   mainOf,
   subOf,
@@ -131,7 +130,7 @@ export class OpenScan {
     const checksum = checksumOf(value);
     this.sum.add(RecordKind.revision, main, sub, checksum);
     this.state.restore(
-      keyOf(keyBytesOf(value)),
+      keyOfRecord(value),
       main,
       sub * 2 + (isTombstone(value) ? 1 : 0),
       createRevisionOf(value),

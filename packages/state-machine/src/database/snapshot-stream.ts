@@ -90,10 +90,11 @@ export class RecordDecoder {
     }
     const records: ReceivedRecord[] = [];
     let at = this.#completeFirst(bytes, records);
+    const { buffer, byteOffset } = bytes;
     while (bytes.length - at >= RECORD_HEADER_BYTES) {
       const size = sizeOf(bytes, at);
       if (bytes.length - at < size) break;
-      records.push(recordOf(bytes.subarray(at, at + size)));
+      records.push(recordIn(buffer, byteOffset + at, size, bytes.readUInt32LE(at)));
       at += size;
     }
     if (at < bytes.length) this.#keep(bytes.subarray(at));
@@ -122,7 +123,8 @@ export class RecordDecoder {
     const part = bytes.subarray(at, at + size - this.#pieceBytes);
     this.#keep(part);
     if (this.#pieceBytes === size) {
-      records.push(recordOf(Buffer.concat(this.#pieces, size)));
+      const whole = Buffer.concat(this.#pieces, size);
+      records.push(recordIn(whole.buffer, whole.byteOffset, size, whole.readUInt32LE(0)));
       this.#pieces = [];
       this.#pieceBytes = 0;
     }
@@ -141,7 +143,9 @@ function sizeOf(bytes: Buffer, at: number): number {
   return size;
 }
 
-function recordOf(bytes: Buffer): ReceivedRecord {
-  const valueAt = RECORD_HEADER_BYTES + bytes.readUInt32LE(0);
-  return { type: 'put', key: bytes.subarray(RECORD_HEADER_BYTES, valueAt), value: bytes.subarray(valueAt) };
+/** The constructor costs a fraction of `subarray`. */
+function recordIn(buffer: ArrayBufferLike, at: number, size: number, keyBytes: number): ReceivedRecord {
+  const keyAt = at + RECORD_HEADER_BYTES;
+  const value = new Uint8Array(buffer, keyAt + keyBytes, size - RECORD_HEADER_BYTES - keyBytes);
+  return { type: 'put', key: new Uint8Array(buffer, keyAt, keyBytes), value };
 }

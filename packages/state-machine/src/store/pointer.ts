@@ -27,11 +27,16 @@ export function encodePointer({ file, at, length }: Place): Uint8Array {
 /** Null if the bytes are the value itself. */
 export function decodePointer(stored: Uint8Array): Place | null {
   if (stored.length !== POINTER_BYTES || stored[0] !== MARK) return null;
-  return { file: numberIn(stored, 1, 7), at: numberIn(stored, 7, 11), length: numberIn(stored, 11, POINTER_BYTES) };
+  const file = ((stored[1] as number) * 256 + (stored[2] as number)) * 2 ** 32 + uint32At(stored, 3);
+  return { file, at: uint32At(stored, 7), length: uint32At(stored, 11) };
 }
 
-function numberIn(bytes: Uint8Array, from: number, to: number): number {
-  let number = 0;
-  for (let at = from; at < to; at++) number = number * 256 + (bytes[at] as number);
-  return number;
+function uint32At(bytes: Uint8Array, at: number): number {
+  return (
+    (((bytes[at] as number) << 24) |
+      ((bytes[at + 1] as number) << 16) |
+      ((bytes[at + 2] as number) << 8) |
+      (bytes[at + 3] as number)) >>>
+    0
+  );
 }

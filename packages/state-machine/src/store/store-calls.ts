@@ -1,6 +1,8 @@
 /** Promise versions of the store's methods, for code that is not on the apply path. */
+
 import { promisify } from 'node:util';
-import type { Store, StoreCursor, StoreRange, StoreRecord, StoreWrite } from '@understudy/store';
+import type { LogFile, Store, StoreCursor, StoreRange, StoreRecord, StoreWrite } from '@understudy/store';
+import type { Place } from './pointer.js';
 
 export function writeBatch(store: Store, writes: readonly StoreWrite[], sync: boolean): Promise<void> {
   return promisify(store.batch).call(store, writes, { sync });
@@ -11,8 +13,17 @@ export function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
+/** `promisify` would build a new function for each call. */
 export function nextRecords(cursor: StoreCursor, maxRecords: number): Promise<readonly StoreRecord[]> {
-  return promisify(cursor.next).call(cursor, maxRecords);
+  return new Promise((resolve, reject) =>
+    cursor.next(maxRecords, (error, records) => (error ? reject(error) : resolve(records))),
+  );
+}
+
+export function readAt(file: LogFile, { at, length }: Place): Promise<Uint8Array | null> {
+  return new Promise((resolve, reject) =>
+    file.read(at, length, (error, bytes) => (error ? reject(error) : resolve(bytes))),
+  );
 }
 
 /** All records of a range, a bounded number at a time; closes the cursor. */

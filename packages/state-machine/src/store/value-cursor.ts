@@ -57,8 +57,7 @@ interface Span {
   readonly file: number;
   readonly at: number;
   length: number;
-  /** With the positions of their records. */
-  readonly places: Map<number, Place>;
+  readonly parts: { readonly place: Place; readonly record: { value: Uint8Array } }[];
 }
 
 /** The first of these records, at least one, with their values. A pointer that leads nowhere gives an empty value. */
@@ -70,32 +69,35 @@ export async function readValues(
   const records: StoreRecord[] = [];
   const spans: Span[] = [];
   for (let bytes = 0; records.length < stored.length && bytes < STEP_BYTES; ) {
-    const record = stored[records.length] as StoreRecord;
-    const place = record.key[0] === prefix ? decodePointer(record.value) : null;
-    if (place !== null && files.has(place)) bytes += include(spans, place, records.length);
-    records.push(place === null ? record : { key: record.key, value: NO_BYTES });
+    const { key, value } = stored[records.length] as StoreRecord;
+    const place = key[0] === prefix ? decodePointer(value) : null;
+    const record = { key, value: place === null ? value : NO_BYTES };
+    if (place !== null && files.has(place)) bytes += include(spans, place, record);
+    records.push(record);
   }
   // One after the other: the writes of the log need the same threads.
-  for (const span of spans) {
-    const bytes = await files.read(span);
-    for (const [position, { at, length }] of span.places) {
-      const { key } = records[position] as StoreRecord;
-      records[position] = { key, value: bytes.subarray(at - span.at, at - span.at + length) };
-    }
-  }
+  for (const span of spans) fill(span, await files.read(span));
   return records;
 }
 
+/** A value that was not read whole stays empty. */
+function fill(span: Span, { buffer, byteOffset, length: readBytes }: Uint8Array): void {
+  for (const { place, record } of span.parts) {
+    const from = place.at - span.at;
+    if (from + place.length <= readBytes) record.value = new Uint8Array(buffer, byteOffset + from, place.length);
+  }
+}
+
 /** Returns how many more bytes are to be read. */
-function include(spans: Span[], place: Place, position: number): number {
-  let span = spans[spans.length - 1];
+function include(spans: Span[], place: Place, record: StoreRecord): number {
+  let span = spans.at(-1);
   const gap = span?.file === place.file ? place.at - span.at - span.length : -1;
   if (span === undefined || gap < 0 || gap > MAX_GAP_BYTES) {
-    span = { file: place.file, at: place.at, length: 0, places: new Map() };
+    span = { file: place.file, at: place.at, length: 0, parts: [] };
     spans.push(span);
   }
   const more = place.at + place.length - span.at - span.length;
   span.length += more;
-  span.places.set(position, place);
+  span.parts.push({ place, record });
   return more;
 }

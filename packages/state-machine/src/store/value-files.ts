@@ -10,6 +10,7 @@ import { type Disk, type LogFile, StoreError } from '@understudy/store';
 import { writeParts } from '@understudy/store/internal';
 import { isMediaError } from './finding.js';
 import type { Place } from './pointer.js';
+import { readAt } from './store-calls.js';
 
 const NAME = /^(\d{6,15})\.values$/;
 const MIB = 1024 * 1024;
@@ -60,9 +61,14 @@ class ValueFile {
 export interface Run {
   readonly file: ValueFile;
   readonly at: number;
-  /** Where the values are in memory. Neighbours share a span. */
-  readonly spans: { readonly buffer: ArrayBufferLike; readonly from: number; to: number }[];
+  /** Where the values are in memory. Neighbours share a span, which begins with the `first` of them. */
+  readonly spans: { readonly first: Uint8Array; to: number }[];
   length: number;
+}
+
+function bytesOf({ first, to }: Run['spans'][number]): Uint8Array {
+  const length = to - first.byteOffset;
+  return length === first.length ? first : new Uint8Array(first.buffer, first.byteOffset, length);
 }
 
 export class ValueFiles {
@@ -115,7 +121,7 @@ export class ValueFiles {
 
   /** Gives the value a place, in the last of `runs` or in a new one. It must not change until that run is written. */
   append(value: Uint8Array, runs: Run[]): Place {
-    const { buffer, byteOffset, length } = value;
+    const { byteOffset, length } = value;
     let run = runs[runs.length - 1];
     const isAtEnd = run?.file === this.#growing && run.at + run.length === run.file.bytes;
     if (run === undefined || !isAtEnd || run.length + length > RUN_BYTES) {
@@ -123,8 +129,8 @@ export class ValueFiles {
       runs.push(run);
     }
     const span = run.spans.at(-1);
-    if (span?.buffer === buffer && span.to === byteOffset) span.to += length;
-    else run.spans.push({ buffer, from: byteOffset, to: byteOffset + length });
+    if (span?.to === byteOffset && span.first.buffer === value.buffer) span.to += length;
+    else run.spans.push({ first: value, to: byteOffset + length });
     run.length += length;
     run.file.bytes += length;
     return { file: run.file.number, at: run.file.bytes - length, length };
@@ -162,7 +168,7 @@ export class ValueFiles {
     if (file?.log == null) return NO_BYTES;
     const release = this.#hold(file, place.at + place.length);
     try {
-      return (await this.#track(promisify(file.log.read)(place.at, place.length))) ?? NO_BYTES;
+      return (await this.#track(readAt(file.log, place))) ?? NO_BYTES;
     } catch (error) {
       if (isMediaError(error)) return NO_BYTES;
       throw this.#failure('read', place.file, error);
@@ -279,7 +285,7 @@ export class ValueFiles {
         await this.disk.allocate(this.#pathOf(file.number), 0);
         file.log = await this.disk.openLog(this.#pathOf(file.number));
       }
-      const parts = spans.map(({ buffer, from, to }) => new Uint8Array(buffer, from, to - from));
+      const parts = spans.map(bytesOf);
       await promisify(writeParts)(file.log, at, parts);
     } catch (error) {
       throw this.#failure('write', file.number, error);
