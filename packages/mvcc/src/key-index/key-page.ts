@@ -124,11 +124,13 @@ export class KeyPage {
     const at = this.nameAt(row);
     const length = this.nameLength(row);
     const shorter = Math.min(length, key.length);
+    const { names } = this;
     for (let i = equal; i < shorter; i++) {
-      const difference = (this.names[at + i] as number) - key.charCodeAt(i);
-      if (difference !== 0) return difference < 0 ? -i - 1 : i + 1;
+      const difference = (names[at + i] as number) - key.charCodeAt(i);
+      if (difference !== 0) return difference < 0 ? ~i : i + 1;
     }
-    return Math.sign(length - key.length) * (shorter + 1);
+    if (length === key.length) return 0;
+    return length < key.length ? ~shorter : shorter + 1;
   }
 
   /** Negative if the name in `row` is below that in `otherRow` of `other`, positive if it is above. */

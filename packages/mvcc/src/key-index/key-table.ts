@@ -68,7 +68,7 @@ export class KeyTable {
       if (order === 0) return middle;
       if (order < 0) {
         low = middle + 1;
-        equalBelow = -order - 1;
+        equalBelow = ~order;
       } else {
         high = middle;
         equalAbove = order - 1;

@@ -1,5 +1,5 @@
 /**
- * The records of a snapshot that a peer sends. They are written to a store, in batches of about a megabyte, and read from
+ * The records of a snapshot that a peer sends. They are written to a store, in batches of up to two megabytes, and read from
  * here meanwhile, so that nothing is read back from the disk. Each batch is synced: the operating system would write more
  * unsynced data at once, and delay every other sync on that disk.
  */
@@ -7,7 +7,7 @@ import { compareBytes, type StoreCursor, type StoreRecord } from '@understudy/st
 import type { ValueStore } from '../store/value-store.js';
 import { type ReceivedRecord, RecordDecoder, SnapshotStreamError } from './snapshot-stream.js';
 
-const BATCH_BYTES = 1024 * 1024;
+const BATCH_BYTES = 2 * 1024 * 1024;
 /** Handing more of them to the store would take a turn of the event loop too long. */
 const BATCH_RECORDS = 4096;
 const NO_RECORDS: readonly StoreRecord[] = [];

@@ -7,7 +7,7 @@ import { nextRecords } from '../store/store-calls.js';
 
 const STREAM_VERSION = 1;
 const RECORD_HEADER_BYTES = 8;
-const RECORDS_A_CHUNK = 512;
+const RECORDS_A_CHUNK = 1024;
 /** Far above the largest real record: a greater length means damage. */
 const MAX_RECORD_BYTES = 256 * 1024 * 1024;
 

@@ -4,8 +4,9 @@ import { decodePointer, type Place } from './pointer.js';
 import { nextRecords } from './store-calls.js';
 import type { ValueFiles } from './value-files.js';
 
-/** No more is read for one call, unless a single value is longer. */
+/** No more is read for one call, unless a single value is longer. Each call has a fixed cost, so a copy of the state takes more. */
 const STEP_BYTES = 256 * 1024;
+export const SNAPSHOT_STEP_BYTES = 1024 * 1024;
 /** Reading past so many unused bytes costs less than another read. */
 const MAX_GAP_BYTES = 64 * 1024;
 const NO_BYTES = new Uint8Array(0);
@@ -23,7 +24,7 @@ export class ValueCursor implements StoreCursor {
     private readonly prefix: number,
     /** Returns the records to pass on, or rejects. */
     private readonly verify: (records: readonly StoreRecord[]) => Promise<readonly StoreRecord[]>,
-    private readonly onClose?: () => void,
+    private readonly options: { readonly stepBytes?: number; readonly onClose?: () => void },
   ) {}
 
   next(maxRecords: number, done: (error: Error | null, records: readonly StoreRecord[]) => void): void {
@@ -35,7 +36,7 @@ export class ValueCursor implements StoreCursor {
 
   close(): void {
     this.ordered.close();
-    this.onClose?.();
+    this.options.onClose?.();
   }
 
   async #next(maxRecords: number): Promise<readonly StoreRecord[]> {
@@ -47,6 +48,7 @@ export class ValueCursor implements StoreCursor {
       this.files,
       this.prefix,
       this.#stored.slice(this.#taken, this.#taken + maxRecords),
+      this.options.stepBytes,
     );
     this.#taken += records.length;
     return this.verify(records);
@@ -65,10 +67,11 @@ export async function readValues(
   files: ValueFiles,
   prefix: number,
   stored: readonly StoreRecord[],
+  stepBytes = STEP_BYTES,
 ): Promise<readonly StoreRecord[]> {
   const records: StoreRecord[] = [];
   const spans: Span[] = [];
-  for (let bytes = 0; records.length < stored.length && bytes < STEP_BYTES; ) {
+  for (let bytes = 0; records.length < stored.length && bytes < stepBytes; ) {
     const { key, value } = stored[records.length] as StoreRecord;
     const place = key[0] === prefix ? decodePointer(value) : null;
     const record = { key, value: place === null ? value : NO_BYTES };

@@ -24,7 +24,7 @@ import { decodePointer, encodePointer, type Place } from './pointer.js';
 import { ReplaceableStore } from './replaceable-store.js';
 import { batchesOf, closeStore, writeBatch } from './store-calls.js';
 import { ValueCollector } from './value-collector.js';
-import { ValueCursor } from './value-cursor.js';
+import { SNAPSHOT_STEP_BYTES, ValueCursor } from './value-cursor.js';
 import { fileName, type Run, type ValueFiles } from './value-files.js';
 
 /** A shorter value is not worth a second read. */
@@ -222,7 +222,8 @@ export class ValueStore implements Store {
     const snapshot = this.ordered.snapshot();
     const release = this.files.hold();
     return {
-      cursor: (range) => new ValueCursor(snapshot.cursor(range), this.files, this.prefix, verify),
+      cursor: (range) =>
+        new ValueCursor(snapshot.cursor(range), this.files, this.prefix, verify, { stepBytes: SNAPSHOT_STEP_BYTES }),
       close: () => {
         snapshot.close();
         release();
@@ -267,7 +268,7 @@ export class ValueStore implements Store {
   }
 
   #cursor(range: StoreRange, verify: typeof asRead): StoreCursor {
-    return new ValueCursor(this.ordered.cursor(range), this.files, this.prefix, verify, this.files.hold());
+    return new ValueCursor(this.ordered.cursor(range), this.files, this.prefix, verify, { onClose: this.files.hold() });
   }
 
   #storedIfReadable(key: Uint8Array): Uint8Array | undefined {
