@@ -528,6 +528,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
       unread,
       (finding) => this.#foundAfterOpening(finding),
       indexedRecords,
+      // After a kill, LevelDB would replay its whole log before the index can be loaded.
+      () => emptyStoreLog(this.#database.store).catch(() => undefined),
     );
   }
 

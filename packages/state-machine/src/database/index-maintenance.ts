@@ -52,6 +52,8 @@ export class IndexMaintenance {
     /** That check has failed. */
     private readonly onDamage: (finding: Finding) => void,
     private readonly minRecords: number,
+    /** Never rejects. */
+    private readonly onSaved: () => Promise<void>,
   ) {
     this.#covered = unread?.records ?? 0;
   }
@@ -166,7 +168,9 @@ export class IndexMaintenance {
     this.#coveredPutBytes = putBytes;
     this.#coveredRemoved = removed;
     // Without a new index, the next start only takes longer.
-    await this.folder.save(this.mvcc, () => this.#pauseSaving(), headroomBytes(bytes, keys)).catch(() => undefined);
+    await this.folder
+      .save(this.mvcc, () => this.#pauseSaving(), headroomBytes(bytes, keys))
+      .then(this.onSaved, () => undefined);
     // Or each flush would try again.
     if (this.folder.dropLists >= MAX_DROP_LISTS && !this.#end.signal.aborted) await this.folder.remove();
   }
