@@ -2,6 +2,7 @@
  * `npm run bench`: real clusters on this machine, every write synced by a quorum, load from a process of its own. Where
  * `etcd` is installed, the same on it, and all ratios at the end; without it, our figures alone.
  */
+import { benchReplacement } from './replacement.js';
 import './tested-server.js';
 
 import { existsSync, writeFileSync } from 'node:fs';
@@ -92,6 +93,7 @@ const SCENARIOS = [
   'growth',
   'scrubber',
   'large-state',
+  'replacement',
   'library',
   'node-client',
 ] as const;
@@ -142,6 +144,7 @@ Scenarios under a Node client:
   growth      costs by the number of keys, voters and watchers (the watchers need Go)
   scrubber    the latency of puts during the daily pass of the scrubber, to that without one
   large-state 10 GB: fill, then restart, compact, defragment and feed a learner under 1,000 puts a second; needs 50 GB of disk
+  replacement a whole failover with TLS and default timers under 100 puts a second, and its forecast; needs openssl
   node-client the CPU time of @understudy/client for a put and a get, to that of the package etcd3; needs etcd
 Without a server:
   library     proposals with @understudy/cluster, to those with bare raft-node; takes --runs and --percent
@@ -177,6 +180,8 @@ const command = new Command('bench')
   .option('--growth-watchers <counts>', 'growth: watchers of one key', counts, [1, 100, 10_000])
   .option('--deletion-keys <count>', 'deletion: keys that are stored and deleted', count, 1_000_000)
   .option('--large-keys <count>', 'large-state: keys, with 3,400 bytes each', count, 3_000_000)
+  .option('--replaced-megabytes <counts>', 'replacement: the size of all values', counts, [200, 2000])
+  .option('--replaced-value-bytes <count>', 'replacement: the size of each', count, 3072)
   .addOption(new Option('--wal-engine <engine>', 'of the logs of our members').choices(['segments', 'level']))
   .option('--save', 'replace the measured scenarios in tools/bench/figures.json, and draw docs/images/benchmarks.svg')
   .option('--no-etcd', 'measure only our own clusters')
@@ -205,6 +210,8 @@ const options = command.parse().opts<{
   growthWatchers: readonly number[];
   deletionKeys: number;
   largeKeys: number;
+  replacedMegabytes: readonly number[];
+  replacedValueBytes: number;
   walEngine?: string;
   save?: true;
   etcd: boolean;
@@ -301,6 +308,7 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   },
   scrubber: benchScrubber,
   'large-state': () => benchLargeState(options.largeKeys),
+  replacement: () => benchReplacement(options.replacedMegabytes, options.replacedValueBytes),
   library: (comparison) => benchLibrary(comparison, pairs),
   'node-client': (comparison) => benchNodeClient(comparison, pairs),
 };
