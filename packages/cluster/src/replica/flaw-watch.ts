@@ -6,6 +6,8 @@ import { type Flaw, FlawSearch, isHarmful } from '../state/typed/plain-data.js';
 const VALUES_PER_STEP = 500;
 /** The share of each heartbeat interval that the search may take. */
 const MAX_SHARE = 0.03;
+/** In a busy collection, each search finds another path. Each new text costs an entry and a save. */
+const KEPT_MS = 10_000;
 
 export class FlawWatch {
   /** The paths of the objects that have too many fields to be searched or compared. */
@@ -13,6 +15,7 @@ export class FlawWatch {
   readonly #state: ClusterStateMachine;
   readonly #sliceMs: number;
   #found: Flaw | null = null;
+  #foundAtMs = 0;
   #search: FlawSearch | null = null;
   /** The state's `changedIndex` when the latest search began; -1 if the state was replaced since. */
   #searchedIndex = -1;
@@ -41,10 +44,16 @@ export class FlawWatch {
     this.#search ??= new FlawSearch(typed.data, 'state');
     const search = this.#search;
     const isComplete = this.#advance(search);
-    if (isComplete || this.#found === null) this.#found = search.flaw;
+    if (isComplete || this.#found === null) this.#note(search.flaw);
     if (!isComplete) return;
     this.skipped = search.walk.skipped;
     this.#search = null;
+  }
+
+  #note(flaw: Flaw | null): void {
+    if (flaw?.loss === this.#found?.loss && performance.now() - this.#foundAtMs < KEPT_MS) return;
+    this.#found = flaw;
+    this.#foundAtMs = performance.now();
   }
 
   #advance(search: FlawSearch): boolean {

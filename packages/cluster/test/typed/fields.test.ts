@@ -108,3 +108,11 @@ it('a migrate that returns a new state is refused, and one that returns what it 
   expect(() => start(initial, undefined, (state) => ({ ...state })).checkUpgrade(0, 1)).toThrow('in place');
   expect(() => start(initial, undefined, (state) => (state.order = { cents: 1 })).checkUpgrade(0, 1)).not.toThrow();
 });
+
+it('a deleted entry does not return with the rollback of a release that has dropped it', () => {
+  const old = start({ stock: { sold: 1 } });
+  Reflect.deleteProperty(old.data.stock, 'sold');
+  const next = start({ stock: {} }, old.serialize());
+  apply({ ...entryOf(next), removed: next.removals(false) }, [next]);
+  expect(start({ stock: { sold: 1 } }, next.serialize()).fields.hasAdditions).toBe(false);
+});

@@ -70,7 +70,7 @@ export class DefinedState<Data extends object = object> implements MemoryState {
 
   /** If an app has `migrate`, its release may only have forgotten to raise the version, and will need the old fields. */
   removals(isRaise: boolean): RemovedField[] {
-    return this.fields.removals(this.hasMigrate && !isRaise);
+    return this.fields.removals(isRaise ? 'all' : this.hasMigrate ? 'recent' : 'unused');
   }
 
   apply({ index, data, version = 0 }: LoggedCommand): unknown {

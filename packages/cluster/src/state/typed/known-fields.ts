@@ -28,6 +28,8 @@ export type AddedField = readonly [path: Path, value: unknown];
 /** The data keeps the field unless its value has this text. */
 export type RemovedField = readonly [path: Path, text: string | undefined];
 
+type RemovalScope = 'all' | 'unused' | 'recent';
+
 export interface SavedFields {
   /** The text of each top-level field's initial value. Earlier releases read and write only this. */
   readonly texts: ReadonlyMap<string, string>;
@@ -46,6 +48,8 @@ export class KnownFields {
   readonly #known: Shape;
   /** Top-level fields with this code's value, until an entry gives all members one. Each is in `#known`. */
   readonly #provisional = new Set<string>();
+  /** Kept, since every call of the app asks whether one is due. */
+  #removals: Partial<Record<RemovalScope, RemovedField[]>> = {};
   #saved: SavedFields | null = null;
 
   /** Without `saved`, `data` is a new copy of `initial`. */
@@ -81,12 +85,20 @@ export class KnownFields {
     return paths.map((path) => [path, this.#initial.valueAt(path)]);
   }
 
-  /** A field is recent if an entry has added it since the last migration. */
-  removals(onlyRecent = false): RemovedField[] {
-    const isRecent = (path: Path): boolean => (shapeAt(this.#known, path)?.index ?? 0) > (this.#known.index ?? 0);
-    return (onlyRecent ? this.surplus.filter(isRecent) : this.surplus)
+  /**
+   * `unused` leaves out the nested fields that never leave the data, since a rollback would add those again that a command
+   * has deleted. `recent` also leaves out the fields from before the last migration.
+   */
+  removals(scope: RemovalScope = 'all'): RemovedField[] {
+    const isInScope = (path: Path): boolean => {
+      const { text, index = 0 } = shapeAt(this.#known, path) as Shape;
+      return scope === 'all' || (text !== undefined && (scope === 'unused' || index > (this.#known.index ?? 0)));
+    };
+    this.#removals[scope] ??= this.surplus
+      .filter(isInScope)
       .slice(0, MAX_REMOVED_AT_ONCE)
       .map((path) => this.#asRemoved(path));
+    return this.#removals[scope];
   }
 
   /** `index` is that of the entry, and `after` what its proposer had applied. */
@@ -137,6 +149,7 @@ export class KnownFields {
       }
     }
     this.awaited = awaited;
+    this.#removals = {};
     this.unfillable = this.unfillable.concat(unfillable);
     this.surplus = [...pathsOnlyIn(this.#known, this.#initial.shape)];
     this.#saved = null;
