@@ -16,6 +16,7 @@ import { machineNamed, machinesIn } from '../../src/status/what-if/machines.js';
 import { type Model, modelOf } from '../../src/status/what-if/model.js';
 import { summaryOf } from '../../src/status/what-if/summary.js';
 import { Timeline } from '../../src/status/what-if/timeline.js';
+import { copyMs } from '../../src/status/what-if/what-if.js';
 
 const NOW_MS = 10_000_000;
 const PROTOCOL = { min: 1, max: 1 };
@@ -246,4 +247,10 @@ it('a command changes a size that no operator has set', () => {
   const { steps } = played(grown, [], { type: 'remove', machine: 'n103' });
   expect(grown.policy.activeSize).toBe(4);
   expect(summaryOf(steps)).toContain('In the end n101, n102 and n4 vote.');
+});
+
+it('a copy is forecast to take longer for many records, and under a limit', () => {
+  const bytes = 1280 * 1024 * 1024;
+  expect([60_000, 6_000_000].map((records) => copyMs({ bytes, records }, 0))).toEqual([11_000, 110_000]);
+  expect(copyMs({ bytes, records: 60_000 }, bytes / 100)).toBe(100_000);
 });

@@ -2,6 +2,7 @@
 
 import { namedMember } from '@understudy/cluster/internal/machine';
 import { formatDuration, verdictOf } from '@understudy/membership';
+import type { MvccStats } from '@understudy/mvcc';
 import { type WhatIfRequest, WhatIfResponse } from '@understudy/protocol';
 import { holdMessage } from '../../ladder/api/ladder-messages.js';
 import { invalid } from '../../ladder/api/ladder-service.js';
@@ -21,8 +22,9 @@ export interface WhatIfDeps {
   readonly ladder: Ladder;
 }
 
-/** The rate at which a new member is assumed to copy the state, unless the rate of learners is limited to less. */
-const COPY_BYTES_PER_SECOND = 32 * 1024 * 1024;
+/** A copy of the state takes time for its bytes and for its records: see the sizing page. */
+const COPY_BYTES_PER_SECOND = 128 * 1024 * 1024;
+const COPY_RECORDS_PER_SECOND = 60_000;
 const MAX_WORDS = 1000;
 
 /** Throws an RpcError if the request is malformed, or names a machine that there is not. */
@@ -76,7 +78,6 @@ function unverifiedVoters(before: Model, after: Model): string[] {
 function presentModel({ member: { state, config }, ladder }: WhatIfDeps): Model {
   const view = ladder.executor.view();
   const members = view.members.map((member) => ({ ...member, ...namedMember(state, member.id) }));
-  const bytesPerSecond = Math.min(COPY_BYTES_PER_SECOND, config.learnerBytesPerSecond || COPY_BYTES_PER_SECOND);
   return modelOf(
     { ...view, members },
     {
@@ -84,10 +85,16 @@ function presentModel({ member: { state, config }, ladder }: WhatIfDeps): Model 
       confState: state.confState,
       policy: ladder.policy.policy,
       nowMs: performance.now(),
-      copyMs: 1000 * Math.max(1, Math.ceil(state.mvcc.stats().bytes / bytesPerSecond)),
+      copyMs: copyMs(state.mvcc.stats(), config.learnerBytesPerSecond),
       removedStandBy: config.onRemoval === 'standby',
     },
   );
+}
+
+/** In whole seconds. */
+export function copyMs({ bytes, records }: Pick<MvccStats, 'bytes' | 'records'>, maxBytesPerSecond: number): number {
+  const seconds = bytes / COPY_BYTES_PER_SECOND + records / COPY_RECORDS_PER_SECOND;
+  return 1000 * Math.ceil(Math.max(1, seconds, maxBytesPerSecond && bytes / maxBytesPerSecond));
 }
 
 function answer(member: Member, timeline: Timeline, refusal: string, isComplete: boolean): WhatIfResponse {
