@@ -67,6 +67,10 @@ it('a start does not read the records that the saved index has', async () => {
   await state.close();
 });
 
+it("a save of the index turns LevelDB's log into a table", async () => {
+  expect(await readdir(await stateWithIndex())).toContainEqual(expect.stringMatching(/\.ldb$/));
+});
+
 it('a state at rest saves its index again, although few records are newer', async () => {
   const database = await stateWithIndex();
   const before = await savedBytes(database);

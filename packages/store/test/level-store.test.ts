@@ -21,6 +21,17 @@ test('what was synced is there after a reopen', async () => {
   await completed((done) => second.close(done));
 });
 
+test('a long batch repeats no write of the long batch before it', async () => {
+  const store = await openLevelStore(await temporaryDirectory());
+  const puts = (from: number) =>
+    Array.from({ length: 128 }, (_, i) => ({ type: 'put' as const, key: key(from + i), value: key(i) }));
+  await writeBatch(store, puts(0), false);
+  await writeBatch(store, [{ type: 'del', key: key(0) }], false);
+  await writeBatch(store, [...puts(128), { type: 'del', key: key(1) }], true);
+  expect((await readRange(store)).map((record) => record.key[1])).toEqual(Array.from({ length: 254 }, (_, i) => i + 2));
+  await completed((done) => store.close(done));
+});
+
 test('a store that this process has open is locked', async () => {
   const directory = await temporaryDirectory();
   const store = await openLevelStore(directory);
