@@ -1,6 +1,7 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { PutRequest, RangeRequest } from '@understudy/protocol';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';
@@ -9,6 +10,7 @@ import { encodeCommand } from '../src/commands/entry.js';
 import { commands } from '../src/commands/table.js';
 import { StateDirectory } from '../src/database/state-directory.js';
 import { ReplicatedState } from '../src/replicated-state.js';
+import { replica } from './replicas.js';
 
 const KEYS = 3000;
 const CHUNK_BYTES = 64 * 1024;
@@ -37,11 +39,16 @@ async function snapshotWith(
   const snapshot = await new Promise<StateSnapshot>((resolve, reject) =>
     source.openSnapshot((error, opened) => (opened === null ? reject(error) : resolve(opened))),
   );
+  const sent = { meta: snapshot.meta, stream: await streamOf(snapshot) };
+  await source.close();
+  return sent;
+}
+
+async function streamOf(snapshot: StateSnapshot): Promise<Buffer> {
   const parts: Uint8Array[] = [];
   for await (const part of snapshot.chunks(new AbortController().signal)) parts.push(Uint8Array.from(part));
   snapshot.close();
-  await source.close();
-  return { meta: snapshot.meta, stream: Buffer.concat(parts) };
+  return Buffer.concat(parts);
 }
 
 beforeAll(async () => {
@@ -83,6 +90,14 @@ describe('a received snapshot', () => {
     expect(again.durable).toEqual(meta);
     checkKeys(again);
     await again.close();
+  });
+
+  it('has its long values in value files, from the first one on', async () => {
+    const [own, peer] = [await replica(0), await replica(1)];
+    const snapshot = (await promisify(peer.state.openSnapshot).call(peer.state)) as StateSnapshot;
+    const staged = await own.state.stageSnapshot(snapshot.meta, chunksOf(await streamOf(snapshot)));
+    await promisify(own.state.installSnapshot).call(own.state, staged);
+    expect(await own.files('.values')).toHaveLength(1);
   });
 
   it('has a hash of its content, which the log and the state compare after a crash', async () => {

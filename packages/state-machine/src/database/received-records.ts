@@ -15,6 +15,9 @@ const NO_RECORDS: readonly StoreRecord[] = [];
 export class ReceivedRecords implements StoreCursor {
   readonly #chunks: AsyncIterator<Uint8Array>;
   readonly #decoder = new RecordDecoder();
+  #lastKey: Uint8Array | undefined;
+  // What `skipTo` has received beyond its prefix.
+  #unwritten: ReceivedRecord[] = [];
   // The last batch, and how many of its records were read.
   #batch: readonly ReceivedRecord[] = [];
   #read = 0;
@@ -28,13 +31,18 @@ export class ReceivedRecords implements StoreCursor {
     this.#chunks = chunks[Symbol.asyncIterator]();
   }
 
-  /** Passes over the records whose first byte is lower. The store has them when this resolves. */
+  /**
+   * Passes over the records whose first byte is lower. The store has them when this resolves, and none of the others:
+   * those records say whether it may use value files.
+   */
   async skipTo(prefix: number): Promise<void> {
-    const isLower = ({ key }: StoreRecord): boolean => (key[0] ?? 0) < prefix;
-    do {
-      while (this.#read < this.#batch.length && isLower(this.#batch[this.#read] as StoreRecord)) this.#read += 1;
-    } while (this.#read === this.#batch.length && (await this.#nextBatch()));
-    await this.#written;
+    while (this.#unwritten.length === 0) {
+      const batch = await this.#receive();
+      if (batch.length === 0) return;
+      const lower = batch.filter(({ key }) => (key[0] ?? 0) < prefix);
+      await this.store.writeBorrowed(lower);
+      this.#unwritten = batch.slice(lower.length);
+    }
   }
 
   /** All records are durable when there are no more. */
@@ -59,7 +67,7 @@ export class ReceivedRecords implements StoreCursor {
 
   /** Starts to write the next records. False if there are none: all are durable then. */
   async #nextBatch(): Promise<boolean> {
-    const batch = await this.#receive();
+    const batch = this.#unwritten.length > 0 ? this.#unwritten.splice(0) : await this.#receive();
     await this.#written;
     if (batch.length === 0) return false;
     this.#written = this.store.writeBorrowed(batch);
@@ -72,7 +80,6 @@ export class ReceivedRecords implements StoreCursor {
 
   async #receive(): Promise<readonly ReceivedRecord[]> {
     const batch: ReceivedRecord[] = [];
-    let last = this.#batch.at(-1)?.key;
     for (let bytes = 0; batch.length === 0 || (bytes < BATCH_BYTES && batch.length < BATCH_RECORDS); ) {
       const { done, value: chunk } = await this.#chunks.next();
       if (done === true) {
@@ -81,8 +88,8 @@ export class ReceivedRecords implements StoreCursor {
       }
       bytes += chunk.length;
       for (const record of this.#decoder.push(chunk)) {
-        if (last !== undefined && compareBytes(last, record.key) >= 0) throw outOfOrder(record.key);
-        last = record.key;
+        if (this.#lastKey !== undefined && compareBytes(this.#lastKey, record.key) >= 0) throw outOfOrder(record.key);
+        this.#lastKey = record.key;
         batch.push(record);
       }
     }
