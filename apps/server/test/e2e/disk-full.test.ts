@@ -117,6 +117,9 @@ describe.skipIf(obstacle !== null)('a full disk', () => {
     process.start();
     await process.answers(`${url}/health`);
     await waitUntil('the ballast is there', async () => (await stat(join(dataDir, 'ballast'))).size === BALLAST_BYTES);
+    // Defragmenting flushes the entries of the start, which would otherwise hit the full disk first.
+    await waitUntil('the version is raised', async () => process.output.includes('the cluster has a new version'));
+    expect((await jsonCall(url, '/v3/maintenance/defragment', {})).status).toBe(200);
     await fill(join(cluster.directory, 'filler'));
     // The log has reserved its space. An earlier put could be flushed before the disk is full.
     const put = await jsonCall(url, '/v3/kv/put', { key: base64('key'), value: base64('x'.repeat(50_000)) });
