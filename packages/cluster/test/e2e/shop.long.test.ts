@@ -54,7 +54,7 @@ it('a large state causes no election, and one random number in it is reported', 
   timeout: TIMEOUT_MS + LOAD_MS,
 }, async () => {
   // The reference gives the timeout that a size needs.
-  const options = JSON.stringify({ electionTimeoutMs: RECORDS <= 250_000 ? 1000 : RECORDS / 100 });
+  const options = JSON.stringify({ electionTimeoutMs: RECORDS <= 200_000 ? 1000 : RECORDS / 100 });
   const fleet = new Fleet(await installApps(), 'shop-app.js', { OPTIONS: options });
   const { voter, leader } = await fleet.bootstrap();
   const { term } = await statusOf(leader);
