@@ -294,3 +294,10 @@ describe('a rollout', () => {
     expect(checkRollout(cluster, question, policy({ activeSize: 3, ...settings }), NOW_MS).ok).toBe(goesOn);
   });
 });
+
+it('a learner that cannot write is no successor of a voter', () => {
+  const mayReplace = (canWrite: boolean) =>
+    checkReplaceByStandby(view([...votersWith({}), learner(4, inspected({ canWrite }))], { stateSize }), 2, policy())
+      .ok;
+  expect([mayReplace(true), mayReplace(false)]).toEqual([true, false]);
+});

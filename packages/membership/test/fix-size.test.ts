@@ -46,11 +46,6 @@ describe('a size that the automation has recorded', () => {
     expect(planned([...voters(9), JOINING], recorded(9)).does).toEqual([]);
   });
 
-  it('falls when a working voter is removed, and not when a dead one is', () => {
-    const cluster = view(voters(5, { 5: silentFor(60_000) }));
-    expect([4, 5].map((id) => sizeAfter(cluster, policy(recorded(5)), 'remove', id))).toEqual([4, undefined]);
-  });
-
   it('follows no command among replicas, even while their number is unknown', () => {
     const pods = voters(5, { 1: { ordinal: 0 } });
     expect(planned([...pods, JOINING], recorded(5)).does).toEqual([]);

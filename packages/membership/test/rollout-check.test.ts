@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { type ClusterView, checkRollout, type MemberView, type RolloutQuestion } from '../src/index.js';
+import {
+  type ClusterView,
+  checkRollout,
+  type MemberView,
+  type Policy,
+  type RolloutQuestion,
+  type StandbyView,
+} from '../src/index.js';
 import { learner, NOW_MS, policy, silentFor, standby, view, voter } from './views.js';
-import { n, verdict } from './wording.js';
+import { n, s, verdict } from './wording.js';
 
 const DOWN = silentFor(2_000);
 const PAIR = [voter(1), voter(2)];
@@ -20,9 +27,10 @@ function ask(
   activeSize: number,
   question: Partial<RolloutQuestion> = {},
   rest: Partial<ClusterView> = {},
+  settings: Partial<Policy> = {},
 ): string {
   const asked = { memberId: 0, waitingIds: [], ...question };
-  return verdict(checkRollout(view(members, rest), asked, policy({ activeSize }), NOW_MS));
+  return verdict(checkRollout(view(members, rest), asked, policy({ activeSize, ...settings }), NOW_MS));
 }
 
 describe('a rollout', () => {
@@ -51,6 +59,18 @@ describe('a rollout', () => {
 
   it('does not wait for a standby that is never activated', () => {
     expect(ask(PAIR, 3, {}, { standbys: [standby(9, { standbyOnly: true })] })).toBe('ok');
+  });
+
+  it('names the missing links of the voter that asks, and is not held by a harmless link of others', () => {
+    const members = voters(5, 0).with(1, voter(2, { unconnectedIds: [3] }));
+    expect(ask(members, 5, { memberId: 5, unconnectedIds: [3, 4] })).toBe(
+      waits(`${n(5)} has no connection to ${n(3)}, ${n(4)}`),
+    );
+    expect(ask(members.with(1, voter(2, { unconnectedIds: [3, 4] })), 5, { memberId: 5 })).toBe('ok');
+  });
+
+  it('holds a voter whose links to working voters are just a quorum', () => {
+    expect(ask(voters(7, 1), 7, { memberId: 2, unconnectedIds: [3, 4] })).toContain('has no connection');
   });
 
   it('counts only the connections to voters that work', () => {
@@ -82,5 +102,49 @@ describe('the voter that is kept ready for clients', () => {
     expect(ask(numbered(voters(3, 0)), 3, { memberId: 1, unconnectedIds: [2, 3] })).toBe(
       waits(`${n(1)} has no connection to ${n(2)}, ${n(3)}`),
     );
+  });
+});
+
+describe('a new machine that may get no vote', () => {
+  const UNCHECKED = { inspection: null };
+  const askAs = (state: Partial<StandbyView>, rest: Partial<ClusterView> = {}, settings: Partial<Policy> = {}) =>
+    ask(voters(3, 0), 3, { registrationId: 9 }, { standbys: [standby(9, state)], ...rest }, settings);
+
+  it('waits as a learner, unless it is promoted by hand', () => {
+    const members = [
+      ...voters(3, 0),
+      learner(4, UNCHECKED),
+      learner(5, { ...UNCHECKED, promotion: 'manual' }),
+      learner(6),
+    ];
+    expect([4, 5, 6].map((memberId) => ask(members, 3, { memberId }))).toEqual([
+      waits(`${n(4)} is being checked`),
+      'ok',
+      'ok',
+    ]);
+  });
+
+  it('waits as a learner during a pause only if no voter may fail', () => {
+    const among = (count: number) => ask([...voters(count, 0), learner(4)], 3, { memberId: 4 }, {}, { paused: true });
+    expect([among(2), among(3)]).toEqual([waits(`${n(4)} gets no vote while the automation is paused`), 'ok']);
+  });
+
+  it('waits as a standby, and says why', () => {
+    expect(askAs({ registrationId: 8 })).toBe(waits('this machine is not registered'));
+    expect(askAs({ drained: true, ordinal: 3 })).toContain('not eligible to vote: an operator has drained');
+    expect(askAs({}, {}, { autoPromote: { join: true, size: false, failover: true } })).toContain('without size');
+  });
+
+  it('waits as a replica only if its ordinal is meant to vote', () => {
+    const answers = [2, 3].map((ordinal) => askAs({ ...UNCHECKED, ordinal }, { replicas: { count: 4, maxVoters: 3 } }));
+    expect(answers).toEqual([waits(`${s(9)} is being checked`), 'ok']);
+  });
+
+  it('may be any connected standby of an earlier release, if it does not say who it is', () => {
+    const protocol = { min: 1, max: 2 };
+    const answers = [{}, { connected: false }, { protocol }].map((state) =>
+      ask([voter(1, { protocol })], 1, {}, { standbys: [standby(8), standby(9, { ...UNCHECKED, ...state })] }),
+    );
+    expect(answers).toEqual([waits(`${s(9)} is being checked`), 'ok', 'ok']);
   });
 });

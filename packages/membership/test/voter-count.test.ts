@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkDrain, type MemberView, type Policy, redundancyProblems } from '../src/index.js';
+import { checkDrain, checkRemoveMember, type MemberView, type Policy, redundancyProblems } from '../src/index.js';
 import {
   checkReplaceBySpare,
   commandLine,
@@ -8,7 +8,8 @@ import {
   overSizeProblems,
   sizeProblems,
 } from '../src/internal/index.js';
-import { LAST_INDEX, learner, planned, policy, standby, view, voter } from './views.js';
+import { LAST_INDEX, learner, planned, policy, silentFor, standby, view, voter } from './views.js';
+import { verdict } from './wording.js';
 
 const voters = (count: number, zones = '') =>
   Array.from({ length: count }, (_, at) => voter(at + 1, { zone: zones[at] ?? '', pinned: at >= 3 }));
@@ -77,4 +78,29 @@ it('the newest voter goes, unless another has more than a negligible lag', () =>
     return planned(members, { activeSize: 3 }, { negligibleLag: 100 }).does;
   };
   expect([removedAt(100), removedAt(101)]).toEqual([['remove 3 over-size'], ['remove 2 over-size']]);
+});
+
+it('a voter is replaced without a new machine only if one will take its place', () => {
+  const answer = (learners: MemberView[], state: object, activeSize: Policy['activeSize'] = 'auto') =>
+    verdict(
+      checkReplaceBySpare(
+        view([...voters(5), ...learners], { standbys: [standby(8, state)] }),
+        2,
+        policy({ activeSize }),
+      ),
+    );
+  const spare = learner(9, { triggers: { join: false } });
+  const refusal = /^no-standby: no spare would take .* set it to 5 first/;
+  expect([answer([], {}), answer([learner(9, { promotion: 'join' })], { drained: true })]).toEqual(['ok', 'ok']);
+  expect(answer([], { drained: true }, 5)).toContain('has nobody to take its place');
+  expect(answer([], {}, 3)).toMatch(refusal);
+  expect(answer([spare], { drained: true })).toMatch(refusal);
+  expect(answer([spare], { untrusted: 'no certificate' })).toMatch(refusal);
+  expect(answer([spare, learner(7, { promotion: 'join', replaces: 3 })], { drained: true })).toMatch(refusal);
+});
+
+it('a dead spare does not prevent the removal of a voter, but a missing link does', () => {
+  const removal = (...members: MemberView[]) => verdict(checkRemoveMember(view([...voters(2), ...members]), 2));
+  expect(removal(learner(3, silentFor(60_000)))).toBe('ok');
+  expect(removal(voter(3, { unconnectedIds: [1] }))).toContain('no quorum would be connected');
 });
