@@ -20,7 +20,10 @@ if (existsSync(join(ROOT, '.git')) && hasWholeWorkspace(ROOT)) {
   // Later scripts repeat neither the installation nor this build.
   linkCtl();
   recordInstall(ROOT);
-  await buildWhenNeeded(COMMANDS);
+  await buildWhenNeeded(COMMANDS).catch(({ message }) => {
+    console.error(message);
+    process.exitCode = 1;
+  });
 } else if (existsSync(join(ROOT, 'node_modules', 'esbuild'))) {
   linkCtl();
   await import('./bundle-commands.mjs');

@@ -44,7 +44,7 @@ export function startProgress(label, out = process.stdout, nowMs = Date.now) {
     /** Ends a step that had nothing to do, and removes its line from a terminal. */
     forget() {
       clearInterval(timer);
-      out.write(out.isTTY ? '\r\x1b[2K' : `${label}: nothing to do\n`);
+      out.write(out.isTTY ? '\r\x1b[2K' : `${label}: up to date\n`);
     },
   };
 }

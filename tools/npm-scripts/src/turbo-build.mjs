@@ -11,7 +11,8 @@ export const EVERYTHING = ['build', ...COMMANDS];
 /** @param {readonly string[]} tasks */
 export async function buildWhenNeeded(tasks) {
   useWorkspaceTools();
-  await runCaptured('building', ...toolCommand(ROOT, 'turbo', ['run', ...tasks, '--output-logs=full']), {
+  const label = tasks === COMMANDS ? 'building the commands' : 'building';
+  await runCaptured(label, ...toolCommand(ROOT, 'turbo', ['run', ...tasks, '--output-logs=full']), {
     cwd: ROOT,
     detail: (line) => /^(\S+):\w+:/.exec(line)?.[1] ?? '',
     quietWhen: (output) => output.includes('FULL TURBO'),
