@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { KVService, TxnRequest } from '@understudy/protocol';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Client, type Updater } from '../src/index.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
@@ -93,4 +93,11 @@ describe('an update whose answer is lost', () => {
     member.disconnect();
     expect([await reported, await stored()]).toEqual([outcome, after]);
   });
+});
+
+it('updates that wait for their turn fail with the read before them', async () => {
+  const reason = new Error('unreachable');
+  vi.spyOn(client, 'get').mockRejectedValueOnce(reason);
+  const results = await Promise.allSettled([1, 2].map(() => client.update('n', increment)));
+  expect(results).toMatchObject([{ reason }, { reason }]);
 });
