@@ -1,6 +1,4 @@
 /** Those tests of the last release that use only exports pass with today's packages. */
-import { copyFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { lacksReleases, RELEASES, type Release } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { runTests, setUpPrograms } from '../src/released-programs.js';
@@ -9,14 +7,14 @@ import { runTests, setUpPrograms } from '../src/released-programs.js';
 const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
   // It reads sources.
   'packages/client/test/types.test.ts': ['the package exports the type of every response'],
+  // A joining learner that is in sync no longer blocks a removal; see the upgrade notes.
+  'packages/membership/test/command-refusals.test.ts': [
+    'a voter beside two that are joining is refused with the reason',
+  ],
 };
-
-/** The released campaigns of the planner check today's rules, which differ in the size. */
-const PLANNER_RULES = 'packages/membership/test/model/rules.ts';
 
 it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 1_800_000 }, async () => {
   const programs = await setUpPrograms(RELEASES.at(-1) as Release);
-  await copyFile(new URL(`../../../${PLANNER_RULES}`, import.meta.url), join(programs.folder, PLANNER_RULES));
   const { passed, failures } = await runTests(programs, programs.tests);
   const expected = Object.entries(DIFFERENCES).flatMap(([file, titles]) => titles.map((title) => `${file}: ${title}`));
   expect(failures.sort()).toEqual(expected.sort());

@@ -21,6 +21,7 @@ const SUITES: Readonly<Record<string, { files: string; differences: readonly str
       'packages/embedded/test/e2e/second-cluster.test.ts: a second cluster refuses writes until recover() is called, while the first one serves',
     ],
   },
+  '8ff52d69': { files: WITH_PROCESSES, differences: [] },
 };
 
 it.skipIf(lacksReleases()).for(RELEASES.filter(({ commit }) => commit in SUITES))(
