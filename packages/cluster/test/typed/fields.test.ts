@@ -116,3 +116,45 @@ it('a deleted entry does not return with the rollback of a release that has drop
   apply({ ...entryOf(next), removed: next.removals(false) }, [next]);
   expect(start({ stock: { sold: 1 } }, next.serialize()).fields.hasAdditions).toBe(false);
 });
+
+it('an added entry that a command has deleted stays deleted through a rollback, until the version rises', () => {
+  const [former, release] = [{ coupons: {} }, { coupons: { easter: 7 } }];
+  const canary = start(release, start(former).serialize());
+  apply(entryOf(canary), [canary]);
+  Reflect.deleteProperty(canary.data.coupons, 'easter');
+  const old = start(former, canary.serialize());
+  apply({ ...entryOf(old, 1), removed: old.removals(false) }, [old]);
+  expect(old.removals(false)).toEqual([]);
+  expect(start(release, old.serialize()).fields.hasAdditions).toBe(false);
+  apply({ ...entryOf(old, 2), version: 1 }, [old]);
+  expect(start(release, old.serialize()).fields.hasAdditions).toBe(true);
+});
+
+describe('a new field in an object of records', () => {
+  const apple = { count: 1 };
+  const tagged = { count: 1, tags: [] };
+
+  function upgrade(stock: object, created: object) {
+    const old = start({ stock: { apple, pear: { ...apple } } });
+    Object.assign(old.data.stock, created);
+    return start({ stock }, old.serialize());
+  }
+
+  it('is refused if all initial records have it, and one that a command has created lacks it', () => {
+    const next = upgrade({ apple: tagged, pear: tagged }, { kiwi: apple });
+    expect(() => next.checkUpgrade(0, 0)).toThrow(/lacks state\.stock\[\*\]\.tags, which .* Raise the option version/);
+    expect(() => next.checkUpgrade(0, 1)).toThrow('automatically. Set what is needed in migrate');
+  });
+
+  it.each([
+    ['commands have created no record', { apple: tagged, pear: tagged }, { total: 2 }],
+    ['the created records have it', { apple: tagged, pear: tagged }, { kiwi: tagged }],
+    ['only some initial records have it', { apple: tagged, pear: apple }, { kiwi: apple }],
+    ['only a former initial record lacks it', { apple: tagged }, {}],
+  ])('is added if %s', (_, stock, created) => {
+    const next = upgrade(stock, created);
+    next.checkUpgrade(0, 0);
+    apply(entryOf(next), [next]);
+    expect(next.data.stock).toMatchObject({ apple: tagged });
+  });
+});

@@ -99,8 +99,10 @@ export class DefinedState<Data extends object = object> implements MemoryState {
       index,
       after,
     );
-    this.fields.remove(removed);
-    if (version > from) this.fields.onNewVersion(index);
+    if (version > from) {
+      this.fields.remove(removed);
+      this.fields.onNewVersion(index);
+    } else this.fields.withdraw(removed);
     this.fields.compareWithCode();
   }
 
@@ -109,12 +111,17 @@ export class DefinedState<Data extends object = object> implements MemoryState {
    * then stops the first machine of a deploy, and not all of them at its end.
    */
   checkUpgrade(from: number, to: number): void {
-    if (this.hasMigrate && from < to) this.#migrate(inOwnRealm(deserialize(serialize(this.data))), from, to);
-    else if (this.fields.unfillable.length > 0)
-      throw invalidArgument(
-        'initial',
-        `the existing state lacks ${describePaths(this.fields.unfillable)}, which cannot be added automatically. Raise the option version, and set what is needed in migrate(state, version)`,
-      );
+    if (this.hasMigrate && from < to) {
+      this.#migrate(inOwnRealm(deserialize(serialize(this.data))), from, to);
+      return;
+    }
+    const lacking = this.fields.unfillable();
+    if (lacking.length === 0) return;
+    const remedy = from < to ? 'Set' : 'Raise the option version, and set';
+    throw invalidArgument(
+      'initial',
+      `the existing state lacks ${describePaths(lacking)}, which cannot be added automatically. ${remedy} what is needed in migrate(state, version)`,
+    );
   }
 
   serialize(): Uint8Array {

@@ -30,7 +30,7 @@ export function encodeValue(name: string, value: unknown, refused: readonly Loss
   } catch (error) {
     problem = (error as Error).message;
   }
-  throw invalidArgument(name, `must be plain data, without instances of your own classes: ${problem}`);
+  throw invalidArgument(name, `must be plain data: ${problem}`);
 }
 
 /** The result shares no memory with `bytes`. */

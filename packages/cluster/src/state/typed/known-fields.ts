@@ -10,6 +10,7 @@ import {
   deleteValue,
   EACH,
   isMissing,
+  isRecord,
   type Path,
   pathsOnlyIn,
   type Shape,
@@ -41,13 +42,12 @@ export class KnownFields {
   awaited: readonly Path[] = [];
   /** The known fields that this code does not have. */
   surplus: readonly Path[] = [];
-  /** The fields of this code that the data lacks, and that no entry can add. */
-  unfillable: readonly Path[] = [];
   readonly #initial: Initial;
   readonly #data: object;
   readonly #known: Shape;
   /** Top-level fields with this code's value, until an entry gives all members one. Each is in `#known`. */
   readonly #provisional = new Set<string>();
+  #unfillable: readonly Path[] = [];
   /** Kept, since every call of the app asks whether one is due. */
   #removals: Partial<Record<RemovalScope, RemovedField[]>> = {};
   #saved: SavedFields | null = null;
@@ -75,6 +75,13 @@ export class KnownFields {
   get unsettled(): string[] {
     const surplus = this.surplus.flatMap(([key, ...inner]) => (inner.length === 0 ? (key ?? []) : []));
     return [...this.#provisional, ...surplus].sort();
+  }
+
+  /** The fields of this code that the data lacks, and that no entry can add. */
+  unfillable(): Path[] {
+    const candidates = this.awaited.flatMap((path) => path.slice(1, -1).map((_, at) => path.with(at + 1, EACH)));
+    const distinct = new Map(candidates.map((path) => [JSON.stringify(path), path]));
+    return [...this.#unfillable, ...[...distinct.values()].filter((path) => this.#isMissingInCreatedRecord(path))];
   }
 
   /** A provisional field that a command has changed needs no entry any more. */
@@ -123,6 +130,16 @@ export class KnownFields {
     }
   }
 
+  /** The nested fields that a command has deleted stay known, so that a later release does not add them again. */
+  withdraw(fields: readonly RemovedField[]): void {
+    for (const field of fields) {
+      const [path] = field;
+      const shape = shapeAt(this.#known, path);
+      if (shape !== undefined && path.length > 1 && isMissing(this.#data, path)) shape.text = undefined;
+      else this.remove([field]);
+    }
+  }
+
   onNewVersion(index: number): void {
     this.#known.index = index;
   }
@@ -150,7 +167,7 @@ export class KnownFields {
     }
     this.awaited = awaited;
     this.#removals = {};
-    this.unfillable = this.unfillable.concat(unfillable);
+    this.#unfillable = this.#unfillable.concat(unfillable);
     this.surplus = [...pathsOnlyIn(this.#known, this.#initial.shape)];
     this.#saved = null;
   }
@@ -177,9 +194,21 @@ export class KnownFields {
       const { added, unclear } = this.#initial.compareWithText(key, text, this.#data);
       setShape(known, [key], { ...this.#initial.copyOfShape([key]), text });
       for (const path of added) setShape(known, path, undefined);
-      this.unfillable = this.unfillable.concat(unclear);
+      this.#unfillable = this.#unfillable.concat(unclear);
     }
     return known;
+  }
+
+  /** An object is a dictionary if all of its initial entries have the field, and commands have created further records. */
+  #isMissingInCreatedRecord(path: Path): boolean {
+    const at = path.indexOf(EACH);
+    const [parent, field] = [path.slice(0, at), path.slice(at + 1)];
+    const initialEntries = [...(shapeAt(this.#initial.shape, parent)?.inner?.values() ?? [])];
+    if (!initialEntries.every((entry) => shapeAt(entry, field) !== undefined)) return false;
+    const knownKeys = shapeAt(this.#known, parent)?.inner;
+    const [dictionary] = valuesAt(this.#data, parent);
+    if (!isRecord(dictionary)) return false;
+    return Object.keys(dictionary).some((key) => !knownKeys?.has(key) && isMissing(dictionary[key], field));
   }
 
   #asRemoved(path: Path): RemovedField {

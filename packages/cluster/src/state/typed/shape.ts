@@ -3,7 +3,7 @@
 import { types } from 'node:util';
 import { pathStep } from './walk.js';
 
-/** Stands for every record in an array, a map or a set. */
+/** Stands for every record in an array, a map or a set. In a message, it may also stand for those of an object. */
 export const EACH = null;
 export type Key = string | typeof EACH;
 export type Path = readonly Key[];
