@@ -412,3 +412,19 @@ describe('the policy', () => {
     expect(counts).toEqual([undefined, undefined, 2]);
   });
 });
+
+it.each(['add', 'replace'])('a mistyped %s that is corrected ends the registration of its standby', async (command) => {
+  const { commands, standbys, state } = await lead();
+  const mistyped = { peerUrls: ['http://typo:2380'], zone: '' };
+  const id = await (command === 'add'
+    ? commands.add({ role: 'join', ...mistyped }, CALL)
+    : commands.replace(3, mistyped, CALL));
+  const send = vi.fn();
+  standbys.open({ send, end: vi.fn() }).onMessage(standbyReport());
+  await pass(200);
+  expect(state.standbys.size).toBe(1);
+  await commands.update(id, standbyReport().peerUrls, CALL);
+  await pass(200);
+  expect(state.standbys.list()).toEqual([]);
+  expect(send.mock.lastCall).toMatchObject([{ activation: { memberId: id } }]);
+});

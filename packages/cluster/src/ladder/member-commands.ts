@@ -88,12 +88,13 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     return this.#changeVote('remove', id, call, (view) => checkRemoveMember(view, id, this.#options));
   }
 
-  update(id: number, peerUrls: readonly string[], call: Call): Promise<void> {
-    return this.#attempt(call, async () => {
+  async update(id: number, peerUrls: readonly string[], call: Call): Promise<void> {
+    await this.#attempt(call, async () => {
       this.#requireMember(id);
       this.#validate((view) => checkUpdate(view, id, peerUrls));
       await this.#change({ type: 'update', id, peerUrls }, call);
     });
+    await this.#forgetStandbyAt(peerUrls, call);
   }
 
   promote(id: number, call: Call): Promise<void> {
@@ -231,6 +232,20 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
       this.#validate(check);
       return change();
     });
+  }
+
+  /**
+   * A machine at a member's peer URLs is no standby. Applying an addition ends its registration. Applying an update must
+   * not, since the tables would then differ from those of earlier releases.
+   */
+  async #forgetStandbyAt(peerUrls: readonly string[], call: Call): Promise<void> {
+    const { member } = this.#deps;
+    const registration = member.state.standbys.at(peerUrls)?.registration;
+    if (registration === undefined) return;
+    // The update has taken effect, so it must not be reported as failed.
+    await member
+      .changeTable('forgetStandbys', { registrations: [registration] }, call)
+      .catch((err) => member.logger.warn({ err, registration }, 'could not forget a standby that became a member'));
   }
 
   async #markDraining(id: number, draining: boolean, call: Call): Promise<void> {
