@@ -36,6 +36,19 @@ describe('a plan in which all actions are blocked', () => {
     expect(holdsOf(full, 0)).toEqual([why]);
   });
 
+  it('announces no failover and no removal during a pause', () => {
+    const members = [voter(1), voter(2), voter(3, silentFor(9000))];
+    const delays = (paused: boolean) =>
+      planned(members, { activeSize: 3, paused })
+        .full.holds.map(({ text }) => text)
+        .filter((text) => text.includes('; after '));
+    expect(delays(false)).toEqual([
+      `${n(3)} has been unreachable for 9s; after 30m, it is removed`,
+      `${n(3)} has been unreachable for 9s; after 15s, another may take its place`,
+    ]);
+    expect(delays(true)).toEqual(delays(false).map((text) => `but for the pause: ${text}`));
+  });
+
   it('lists the blocked actions only if the cause is a pause', () => {
     const members = [...TRIO, learner(4)];
     const state = '3 of 3 voters answer; quorum 2, spare voters 1';

@@ -53,8 +53,16 @@ export function plan(view: ClusterView, policy: Policy, nowMs: number): Plan {
   const general = holdEverything(view, effective.policy);
   if (general === undefined) return finish(situation, actions, holds, []);
   // An operator wants to know what a pause prevents. What an unconfirmed leader would do is of no use.
-  const dry = general.reason === 'paused' ? actions.map(({ text }) => `but for the pause: ${text}`) : [];
-  return finish(situation, [], [general, ...holds], dry);
+  if (general.reason !== 'paused') return finish(situation, [], [general, ...holds], []);
+  const reworded = holds.map((one) => (ANNOUNCING.has(one.reason) ? { ...one, text: butForPause(one) } : one));
+  return finish(situation, [], [general, ...reworded], actions.map(butForPause));
+}
+
+/** The holds that announce an action for the end of a delay. */
+const ANNOUNCING: ReadonlySet<HoldReason> = new Set<HoldReason>(['suspect', 'silent-delay']);
+
+function butForPause({ text }: Action | Hold): string {
+  return `but for the pause: ${text}`;
 }
 
 /** The plan, unless something forbids every action. */
