@@ -7,6 +7,7 @@ import {
   evenVoterProblems,
   overSizeProblems,
   sizeProblems,
+  underSizeProblems,
 } from '../src/internal/index.js';
 import { LAST_INDEX, learner, planned, policy, silentFor, standby, view, voter } from './views.js';
 import { verdict } from './wording.js';
@@ -33,6 +34,19 @@ it.each<[MemberView[], Partial<Policy>, string[]]>([
     find(view(members), policy(settings)),
   );
   expect(problems.map(({ code, command }) => [code, ...(command?.args ?? [])].join(' '))).toEqual(expected);
+});
+
+it('too few voters beside a spare name the member that a place is kept for, as long as it is kept', () => {
+  const problemAfter = (waitedMs: number) => {
+    const added = learner(9, { promotion: 'join', started: false, ...silentFor(waitedMs) });
+    const cluster = view([...voters(2), added], { standbys: [standby(5)] });
+    return underSizeProblems(cluster, policy({ activeSize: 3, learnerStallMs: 60_000, ...RECORDED }))[0];
+  };
+  expect(problemAfter(59_000)).toMatchObject({
+    remedy: expect.stringMatching(/^A place is kept for n9, .*"ctl member remove n9"/),
+    command: { args: ['member', 'remove', 'n9'] },
+  });
+  expect(problemAfter(60_000)?.remedy).toMatch(/^Enough spares/);
 });
 
 it('the command for a drained machine is safe in a shell, and is left out if it would be refused', () => {

@@ -1,12 +1,14 @@
 /** Problems with the number of voters. A suggested size is odd, and never gives up the last failure tolerance. */
 
 import { countSuccessors } from '../commands/successors.js';
+import { assignLearners, readinessOf } from '../planner/assignment.js';
 import { MAX_ACTIVE_SIZE } from '../planner/fix-size.js';
+import { needsOf } from '../planner/need.js';
 import { wantsOwnPlace } from '../planner/promotion.js';
 import { assess } from '../planner/situation.js';
 import type { Policy } from '../policy/policy.js';
 import { checkPromote } from '../rules/promote-check.js';
-import { type ClusterView, MemberRole, membersInRole } from '../view/cluster-view.js';
+import { type ClusterView, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
 import { memberArgument } from '../view/member-argument.js';
 import { crowdsZone } from './crowded-zones.js';
 import { type Problem, problemOf } from './problem.js';
@@ -40,6 +42,15 @@ function withWayToSize(problem: Problem, view: ClusterView, policy: Policy, miss
   const hasSpares =
     countSuccessors({ ...view, members: view.members.filter(({ answers }) => answers) }, policy) >= missing;
   if (hasSpares && policy.paused) return afterResume(problem);
+  const awaited = hasSpares ? awaitedMember(view, policy) : undefined;
+  if (awaited !== undefined) {
+    const word = memberArgument(awaited, view.members);
+    return withCommand(
+      problem,
+      ['member', 'remove', word],
+      (remove) => `A place is kept for ${word}, which has not started. Start it, or run ${remove} to use a spare.`,
+    );
+  }
   if (learners.filter(({ promotion }) => promotion === 'auto' || promotion === 'join').length >= missing)
     return { ...problem, remedy: 'Enough learners are running; the status shows what their promotion waits for.' };
   if (hasSpares) return { ...problem, remedy: 'Enough spares are running; the status shows what they wait for.' };
@@ -53,6 +64,15 @@ function withWayToSize(problem: Problem, view: ClusterView, policy: Policy, miss
     return { ...problem, remedy: `${start}. A learner could be promoted, but one zone would then have most voters.` };
   const args = ['member', 'promote', memberArgument(spreading, view.members)];
   return withCommand(problem, args, (command) => `${start}, or run ${command}.`);
+}
+
+/** A member that an operator added and has not started, if the planner keeps a free place for it. */
+function awaitedMember(view: ClusterView, policy: Policy): MemberView | undefined {
+  const situation = assess(view, policy, Math.max(...view.members.map(({ track }) => track.lookedAtMs)));
+  return assignLearners(situation, needsOf(situation), readinessOf(situation)).find(
+    ({ need, learner }) =>
+      need.purpose === 'size' && learner?.origin === 'operator' && !learner.started && !learner.answers,
+  )?.learner;
 }
 
 export function overSizeProblems(view: ClusterView, policy: Policy): Problem[] {
