@@ -61,6 +61,14 @@ it('too few voters call for another machine only if no learner can take the vote
   expect(remedyWith({ promotion: 'auto', ...silentFor(60_000) })).toMatch(/^Start another machine/);
 });
 
+it('spares that already run are not counted among the machines to start', () => {
+  const remedyOf = (...given: Parameters<typeof view>) =>
+    redundancyProblems(view(...given), policy({ activeSize: 3 }))[0]?.remedy;
+  expect(remedyOf(voters('a'))).toMatch(/^Start 2 more machines/);
+  expect(remedyOf(voters('a'), { standbys: [standby(9)] })).toMatch(/^Start another machine/);
+  expect(remedyOf([...voters('a'), learner(2)])).toMatch(/^Start another machine/);
+});
+
 it('a promotion is advised only if it gives no zone the majority', () => {
   const commandWith = (zones: string) => {
     const learners = [...zones].map((zone, at) => learner(3 + at, { zone, promotion: 'manual' }));

@@ -39,8 +39,8 @@ export function underSizeProblems(view: ClusterView, policy: Policy): Problem[] 
 
 function withWayToSize(problem: Problem, view: ClusterView, policy: Policy, missing: number): Problem {
   const learners = membersInRole(view, MemberRole.Learner).filter(({ answers }) => answers);
-  const hasSpares =
-    countSuccessors({ ...view, members: view.members.filter(({ answers }) => answers) }, policy) >= missing;
+  const spares = countSuccessors({ ...view, members: view.members.filter(({ answers }) => answers) }, policy);
+  const hasSpares = spares >= missing;
   if (hasSpares && policy.paused) return afterResume(problem);
   const awaited = hasSpares ? awaitedMember(view, policy) : undefined;
   if (awaited !== undefined) {
@@ -54,7 +54,8 @@ function withWayToSize(problem: Problem, view: ClusterView, policy: Policy, miss
   if (learners.filter(({ promotion }) => promotion === 'auto' || promotion === 'join').length >= missing)
     return { ...problem, remedy: 'Enough learners are running; the status shows what their promotion waits for.' };
   if (hasSpares) return { ...problem, remedy: 'Enough spares are running; the status shows what they wait for.' };
-  const start = `Start ${missing === 1 ? 'another machine' : `${missing} more machines`} with --cluster-dir or --join`;
+  const lacking = missing - spares;
+  const start = `Start ${lacking === 1 ? 'another machine' : `${lacking} more machines`} with --cluster-dir or --join`;
   const size = oddSize(view, policy);
   if (size !== undefined) return withCommand(problem, setSize(size), (command) => `${start}, or run ${command}.`);
   const ready = learners.filter(({ id, draining }) => !draining && checkPromote(view, id, policy).ok);
