@@ -20,7 +20,7 @@ const MEANINGS: Record<Field, string> = {
   maxReaders: 'The maximum number of readers.',
   failoverAfterMs: 'How long a voter must be unreachable before the leader replaces it.',
   removeDelayMs:
-    'How long a member must be unreachable before the leader removes it. This does not apply while `activeSize` is `auto`. The value must be at least `failoverAfter`.',
+    'How long a member must be unreachable before the leader removes it. This applies only if `activeSize` is a number, whether you set it or the leader recorded it. The value must be at least `failoverAfter`.',
   learnerStallMs:
     'How long a learner may make no progress. After that time, the leader removes a learner that it added itself, and raises an alarm for any other.',
   maxAutoRemovals:
