@@ -151,6 +151,23 @@ describe('a commit barrier', () => {
     expect(scan(0)).toEqual([]);
   });
 
+  test("lets a leader's scan find a backlog that the log no longer has in memory, and nothing uncommitted", () => {
+    const { cluster, leader, followers } = three({ turnMs: 1, node: { applyTurnEntries: 1 } });
+    const texts = Array.from({ length: 200 }, (_, at) => String(at));
+    const first = leader.core.applied + 1;
+    for (const text of texts) cluster.propose(leader.id, text);
+    cluster.time.run(20);
+    cluster.partition([leader.id], followers);
+    for (const text of texts) cluster.propose(leader.id, `uncommitted ${text}`);
+    cluster.time.run(20);
+    const unapplied = texts.slice(leader.core.applied + 1 - first);
+    expect(unapplied.length).toBeGreaterThan(100);
+    leader.log.entries = () => 'pending';
+    const found: string[] = [];
+    expect(leader.core.scanUnapplied(0, (data) => found.push(Buffer.from(data).toString()))).toBe(true);
+    expect(found).toEqual(unapplied);
+  });
+
   test('waits on a follower that lacks acknowledged entries', () => {
     const { cluster, leader, followers } = three();
     const { core } = cluster.member(followers[0]);

@@ -13,6 +13,7 @@ import { LogCompaction } from '../log/log-compaction.js';
 import { LogRetention } from '../log/log-retention.js';
 import { LogWriter } from '../log/log-writer.js';
 import { RecoveryTracker } from '../log/recovery-tracker.js';
+import { UnappliedEntries } from '../log/unapplied-entries.js';
 import { LeaderRequests } from '../requests/leader-requests.js';
 import type { CallHandler } from '../requests/peer-calls.js';
 import { PendingProposals } from '../requests/pending-proposals.js';
@@ -67,6 +68,7 @@ export interface NodeComponents<Result, Local> {
   readonly faults: MemberFaults;
   readonly writer: LogWriter;
   readonly applier: Applier<Result, Local>;
+  readonly unapplied: UnappliedEntries;
   readonly compaction: LogCompaction;
   readonly sender: SnapshotSender;
   readonly receiver: SnapshotReceiver;
@@ -260,6 +262,7 @@ export function createComponents<Result, Local>(
     faults,
     writer,
     applier,
+    unapplied: new UnappliedEntries(),
     compaction,
     sender,
     receiver,

@@ -110,8 +110,10 @@ export class NodeCore<Result, Local> {
   /** See `RaftNode.scanUnapplied`. */
   scanUnapplied(afterIndex: number, visit: (data: Uint8Array, index: number) => void): boolean {
     if (this.#halted) return false;
+    const { raw, unapplied } = this.#components;
     for (let scanned = Math.max(afterIndex, this.applied); scanned < this.commit; ) {
-      const entries = this.#components.raw.committedAfter(scanned, this.#options.applyTurnBytes);
+      const kept = raw.state === StateType.Leader ? unapplied.slice(scanned + 1, this.commit, raw.term) : null;
+      const entries = kept ?? raw.committedAfter(scanned, this.#options.applyTurnBytes);
       if (typeof entries === 'string') return false;
       for (const { type, data, index } of entries) {
         if (type !== EntryType.Normal || data.length === 0) continue;

@@ -232,7 +232,8 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
 
   /**
    * Visits, in order, the commands after `afterIndex` that are committed but not fully applied here. Returns false if it
-   * stopped early, because the rest is not in memory or the member has stopped.
+   * stopped early, because the rest is not in memory or the member has stopped. A leader keeps the entries of its own
+   * term in memory until it has applied them.
    */
   scanUnapplied(afterIndex: number, visit: (data: Uint8Array, index: number) => void): boolean {
     checkCount('afterIndex', afterIndex);

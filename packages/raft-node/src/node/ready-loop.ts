@@ -41,7 +41,7 @@ export class ReadyLoop<Result, Local> {
 
   /** True when there is more to do: another turn is needed. */
   run(): boolean {
-    const { applier, learners, proposals, raw, reads, receiver, compaction } = this.components;
+    const { applier, learners, proposals, raw, reads, receiver, compaction, unapplied } = this.components;
     const { outbox } = this.components.traffic;
     this.#submitProposals();
     this.#askReads();
@@ -49,6 +49,7 @@ export class ReadyLoop<Result, Local> {
     outbox.flush();
     if (!applier.idle) {
       applier.run();
+      unapplied.dropThrough(applier.applied);
       this.#takeReadys();
       outbox.flush();
     }
@@ -143,9 +144,10 @@ export class ReadyLoop<Result, Local> {
 
   #route(message: Message): void {
     const { to } = message;
-    const { applier, faults, learners, receiver, sender, traffic, wheel, writer } = this.components;
+    const { applier, faults, learners, raw, receiver, sender, traffic, unapplied, wheel, writer } = this.components;
     if (to === LOCAL_APPEND_THREAD) {
       if (message.snapshot !== null) receiver.taken();
+      if (raw.state === StateType.Leader) unapplied.add(message.entries);
       writer.append(message, wheel.now);
     } else if (to === LOCAL_APPLY_THREAD) applier.add(message);
     else if (to === this.options.id) this.#due.push(message);
