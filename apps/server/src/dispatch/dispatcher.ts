@@ -126,12 +126,16 @@ export class Dispatcher implements RpcTarget {
       const failed = toRpcError(fromState(error));
       if (failed.code === StatusCode.INTERNAL) {
         this.#member.logger.error({ err: error, method: method.path }, 'a call failed with an unexpected error');
-      } else if (failed.code === StatusCode.PERMISSION_DENIED && method.permission === 'admin') {
-        this.#denials.log(call, call.identity?.user ?? '', `${method.name} needs the role root`);
       }
+      this.#logIfDenied(method, call, failed);
       rpcs.unary(method, failed.code, beganMs);
       throw failed;
     }
+  }
+
+  #logIfDenied({ name, permission }: MethodDescriptor, call: Call, { code }: RpcError): void {
+    if (code !== StatusCode.PERMISSION_DENIED || permission !== 'admin') return;
+    this.#denials.log(call, call.identity?.user ?? '', `${name} needs the role root`);
   }
 
   /** A member may learn of a migration through the barrier of a read. Writes are checked when they are applied. */
@@ -221,6 +225,7 @@ export class Dispatcher implements RpcTarget {
         checkExecution(this.#member, method, {}, call);
         return start();
       });
+    opened.catch((error: unknown) => this.#logIfDenied(method, call, toRpcError(error)));
     return new DeferredStream(sink, opened);
   }
 

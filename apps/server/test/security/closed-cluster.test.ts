@@ -115,7 +115,10 @@ describe.skipIf(lacks('openssl'))('a cluster with passwords', () => {
   it('logs a denied command, and failed logins at a limited rate', async () => {
     await using app = clientOf('app', 'app-password');
     await expect(app.auth.userDelete('root')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
-    expect(linesOf('a command was denied')).toMatchObject([{ user: 'app' }]);
+    const download = app.maintenance.snapshot()[Symbol.asyncIterator]().next();
+    await expect(download).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    const denied = linesOf('a command was denied').map(({ user, reason }) => `${user}: ${reason}`);
+    expect(denied.sort()).toEqual(['app: Snapshot needs the role root', 'app: UserDelete needs the role root']);
     const url = `${httpsUrlOf(cluster.voters[0])}/v3/auth/authenticate`;
     const logIn = (name: string) =>
       post(url, { rejectUnauthorized: false }, '', JSON.stringify({ name, password: 'guess' }));
