@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connect, createServer } from 'node:tls';
 import type { KeyPair } from '@understudy/text-files';
 import pino from 'pino';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
@@ -44,6 +47,30 @@ it.each<[string, [KeyPair, ...KeyPair[]], KeyPair[], string[]]>([
   const { expiries } = loadTlsFiles(filesOf(chain, trusted), '');
   const expired = expiries.filter((expiry) => expiryState(expiry, Date.now() + 2 * DAY_MS) === 'expired');
   expect(expired.map(({ flag }) => flag)).toEqual(flags);
+});
+
+it('a port reports the expiry of a further CA once a client has used it, until the file no longer has it', async () => {
+  const own = leaf(fresh);
+  const certificates = new TlsCertificates(filesOf([own], [old, fresh]), '', pino({ level: 'silent' }), 10);
+  const server = createServer(certificates.serverOptions(), (socket) => socket.end('hello')).listen(0, '127.0.0.1');
+  certificates.follow(server);
+  onTestFinished(() => {
+    certificates.stop();
+    server.close();
+  });
+  await once(server, 'listening');
+  const expired = () => certificates.inUse.expiries.filter(({ expiresAtMs }) => expiresAtMs < Date.now() + 2 * DAY_MS);
+  async function connectAs(issuer: KeyPair): Promise<void> {
+    const { cert, key } = make({ usages: ['client'], lifetimeMs: 100 * DAY_MS, issuer });
+    const { port } = server.address() as AddressInfo;
+    await once(connect({ host: '127.0.0.1', port, cert, key, rejectUnauthorized: false }), 'data');
+  }
+  await connectAs(fresh);
+  expect(expired()).toEqual([]);
+  await connectAs(old);
+  expect(expired()).toMatchObject([{ flag: 'trusted-ca-file', isCa: true }]);
+  filesOf([own], [fresh]);
+  await expect.poll(expired).toEqual([]);
 });
 
 it.each([

@@ -19,7 +19,8 @@ import { allowPartialTrustChain } from '../node/private-fields.js';
 import { type CertificateRules, certificateFault } from './certificate-fault.js';
 import { commonNameOf, isForHost } from './certificate-names.js';
 import { ChangingFiles } from './changing-files.js';
-import { ExpiryLog, endOf } from './expiry.js';
+import { ClientCas } from './client-cas.js';
+import { ExpiryLog, endOf, expiryOf } from './expiry.js';
 import { logFailedHandshakes } from './handshake-log.js';
 import { type LoadedTls, loadTlsFiles, type TlsFiles } from './load-tls-files.js';
 import { flagError, type PortError } from './port-error.js';
@@ -66,6 +67,7 @@ export class TlsCertificates {
   readonly #loaded: ChangingFiles<LoadedTls>;
   readonly #revoked: ChangingFiles<readonly RevocationList[]>;
   readonly #dialContexts = new WeakMap<LoadedTls, SecureContext>();
+  readonly #clientCas = new ClientCas();
   #nextRenewalAtMs = 0;
   /** The files whose last change could not be loaded: the flag at fault, and since when. */
   readonly #unusable = new Map<object, { readonly flag: string; readonly sinceMs: number }>();
@@ -93,7 +95,7 @@ export class TlsCertificates {
     this.#timer = setInterval(() => {
       this.#refresh();
       this.#renewSelfSigned();
-      expiryLog.check(this.#loaded.value.expiries, Date.now());
+      expiryLog.check(this.inUse.expiries, Date.now());
     }, checkIntervalMs);
     this.#timer.unref();
   }
@@ -121,7 +123,9 @@ export class TlsCertificates {
     events.prependListener('connection', () => this.#refresh());
     const needsClientCert = this.files.trustedCaFile !== '';
     logFailedHandshakes(events, this.#refusals, needsClientCert);
-    if (needsClientCert) verifyClients(events, () => this.#rules(this.files), this.#refusals);
+    if (!needsClientCert) return;
+    server.prependListener('secureConnection', (socket) => this.#noteClient(socket));
+    verifyClients(events, () => this.#rules(this.files), this.#refusals);
   }
 
   /** Its properties are getters, so that each spread has the present certificates. */
@@ -161,7 +165,8 @@ export class TlsCertificates {
   /** What the files in use contain: the own certificate, the trusted CAs, their expiries, and the revocation lists. */
   get inUse(): Pick<LoadedTls, 'certificate' | 'trusted' | 'expiries'> & { revoked: readonly RevocationList[] } {
     const { certificate, trusted, expiries } = this.#loaded.value;
-    return { certificate, trusted, expiries, revoked: this.#revoked.value };
+    const ofClients = this.#clientCas.among(trusted).map((ca) => expiryOf(ca, 'trusted-ca-file', true));
+    return { certificate, trusted, expiries: [...expiries, ...ofClients], revoked: this.#revoked.value };
   }
 
   /** The flags whose files have changed and cannot be used. The former content still serves, but a restart would fail. */
@@ -187,6 +192,11 @@ export class TlsCertificates {
     if (fault !== null) return new Error(`refused the certificate of ${host}: ${fault}`);
     return isForHost(certificate, host) ? undefined : checkServerIdentity(host, certificate);
   };
+
+  /** Peers watch their own CAs, and the only CA of a file is watched anyway. */
+  #noteClient(socket: TLSSocket): void {
+    if (this.#prefix === '' && this.#loaded.value.trusted.length > 1) this.#clientCas.note(socket.getPeerCertificate());
+  }
 
   #rules(names: Pick<TlsFiles, 'allowedCommonNames' | 'allowedHosts'>): CertificateRules {
     return { ...names, revoked: this.#revoked.value, trusted: this.#loaded.value.trusted };
