@@ -59,7 +59,7 @@ export async function withClient(
       error instanceof ClientError &&
       etcdErrorName(error.message) === 'authFailed'
     ) {
-      const advice = `root's password is no longer the one in ${flags.passwordFile}; write the current one into that file, or give --user root`;
+      const advice = `root's password is no longer the one in ${flags.passwordFile}; write the current one into that file, or give --user root. If it is lost, restart one voter with --initial-root-password-file and --reset-root-password`;
       throw new CtlError(exitCodeOf(error), `${error.message} (${advice})`, { cause: error });
     }
     throw await explained(error, client, context.io);

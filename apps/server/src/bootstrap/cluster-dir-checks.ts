@@ -23,9 +23,11 @@ const NAME_HEADER = 'understudy-name';
 const ASK_TIMEOUT_MS = 2000;
 const EXPLAIN_EVERY_MS = 5000;
 const OTHER_CA = /^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED/;
+/** A peer port closes the connection of a caller whose certificate it does not trust. */
+const CLOSED = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT)/;
 
 type Answer = { readonly url: string } & (
-  | { readonly kind: 'unreachable' | 'other-ca' }
+  | { readonly kind: 'unreachable' | 'other-ca' | 'closed' }
   | { readonly kind: 'answered'; readonly name: unknown; readonly memberUrls: readonly string[] }
 );
 
@@ -100,6 +102,10 @@ function whyWaiting({ clusterDir, initialCluster, advertisePeerUrls }: Config, a
   const foreign = answers.filter(({ kind }) => kind === 'other-ca');
   if (foreign.length > 0) return describeOtherCa(foreign);
   if (answers.length === 0 || answers.some((one) => one.kind === 'answered' && one.memberUrls.length > 0)) return '';
+  const closed = answers.filter(({ kind }) => kind === 'closed');
+  if (closed.length > 0) {
+    return `the connections to ${hostsOf(closed)} are closed without an answer. If the CA has been replaced, copy the current folder to this machine`;
+  }
   const place = initialCluster.length > 0 ? '' : `, and this machine (${advertisePeerUrls.map(hostOf)}) is not listed`;
   return `no member of a cluster answers at ${hostsOf(answers)}${place}. Start all listed machines. If they have been replaced or have other addresses, correct "machines" in ${clusterDir?.file}, and restart this one`;
 }
@@ -127,7 +133,8 @@ function ask(urls: readonly string[], { dial }: PeerPort): Promise<Answer[]> {
       return { url, kind: 'answered', name: headers[NAME_HEADER], memberUrls };
     } catch (error) {
       const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
-      return { url, kind: OTHER_CA.test(code) ? 'other-ca' : 'unreachable' };
+      if (OTHER_CA.test(code)) return { url, kind: 'other-ca' };
+      return { url, kind: CLOSED.test(code) ? 'closed' : 'unreachable' };
     }
   };
   return Promise.all([...new Set(urls)].map(askOne));

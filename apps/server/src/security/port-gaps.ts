@@ -7,6 +7,7 @@ export interface Gap {
   readonly text: string;
   /** Continues the sentence "Restart it with". */
   readonly closedBy: string;
+  readonly isOtherCa?: boolean;
 }
 
 export type Side = keyof typeof TLS_FLAGS;
@@ -42,7 +43,7 @@ export function* handshakeGaps(side: Side, own: PortSecurity, voter: PortSecurit
   if (voter.requiresTls13 && !own.requiresTls13) yield gap('it accepts TLS 1.2', 'tls-min-version');
   if (allowsMore(own.ciphers, voter.ciphers)) yield gap('it accepts other cipher suites', 'cipher-suites');
   if (own.caKeys.length === 0 || voter.caKeys.length === 0) return;
-  if (trustsMore(own, voter)) yield gap(`it trusts another CA for ${side}s`, flags.ca);
+  if (trustsMore(own, voter)) yield { ...gap(`it trusts another CA for ${side}s`, flags.ca), isOtherCa: true };
   // A machine never dials itself, so its list of peers need not have its own name.
   const implied = side === 'peer' ? voter.ownNames : [];
   if (allowsMore(own.allowedCns, voter.allowedCns, implied)) {

@@ -13,21 +13,23 @@ export interface SecurityReview {
   readonly problems: readonly Problem[];
 }
 
-interface Baseline {
+interface Setup {
+  readonly requiresLogin: boolean;
+  /** The leader runs with `--cluster-dir`. */
+  readonly hasFolder: boolean;
+}
+
+interface Baseline extends Setup {
   /** The voters that have reported. */
   readonly voters: readonly ReviewedMachine[];
-  readonly requiresLogin: boolean;
 }
 
 /** The most standbys that are named for each kind of problem. */
 const MAX_NAMED_STANDBYS = 5;
+const COPY_FOLDER = 'Copy the current cluster folder to every machine, which needs no restart.';
 
-export function reviewSecurity(
-  machines: readonly ReviewedMachine[],
-  requiresLogin: boolean,
-  nowMs: number,
-): SecurityReview {
-  const baseline = { voters: machines.filter(({ role, report }) => role === 'voter' && report), requiresLogin };
+export function reviewSecurity(machines: readonly ReviewedMachine[], setup: Setup, nowMs: number): SecurityReview {
+  const baseline = { ...setup, voters: machines.filter(({ role, report }) => role === 'voter' && report) };
   const problems = machines.flatMap((machine) => [...problemsOf(machine, baseline)]);
   const expiries = machines.flatMap(({ report }) => report?.certificates ?? []);
   const firstExpiryMs = expiries.reduce((first, { expiresMs }) => Math.min(first, expiresMs), Number.POSITIVE_INFINITY);
@@ -36,7 +38,7 @@ export function reviewSecurity(
   // If all have reported and none has a port for the network, clients use local ones.
   const fallback = unchecked > 0 ? 'unknown' : 'plain';
   const summary = {
-    requiresLogin,
+    requiresLogin: setup.requiresLogin,
     clients:
       weakest(machines.filter((machine) => !isShielded(machine, baseline)).map(({ client }) => client)) ?? fallback,
     peers: weakest(machines.map(({ peer }) => peer)) ?? fallback,
@@ -60,7 +62,12 @@ function* problemsOf(machine: ReviewedMachine, baseline: Baseline): Generator<Pr
     ...(report ? [...against(handshakeGaps, 'client'), ...against(handshakeGaps, 'peer')] : []),
     ...credentialGaps(machine, { ...baseline, voters }),
   ];
-  if (gaps.length > 0) yield withGaps('admits-more', machine, gaps);
+  if (gaps.length > 0) {
+    const problem = withGaps('admits-more', machine, gaps);
+    // A restart with an outdated folder would cut the machine off.
+    const hasOtherFolder = baseline.hasFolder && gaps.every(({ isOtherCa }) => isOtherCa);
+    yield hasOtherFolder ? { ...problem, remedy: COPY_FOLDER } : problem;
+  }
   if (anonymous.length > 0 && isShielded(machine, baseline)) yield withGaps('refuses-clients', machine, anonymous);
   // If all voters have such a port, a member's is nothing to point out.
   const isUnusual = voters.some(
@@ -117,7 +124,7 @@ function withGaps(
   { subject }: ReviewedMachine,
   gaps: readonly Gap[],
 ): Problem {
-  const list = (field: keyof Gap): string => [...new Set(gaps.map((one) => one[field]))].join(', and ');
+  const list = (field: 'text' | 'closedBy'): string => [...new Set(gaps.map((one) => one[field]))].join(', and ');
   return { ...problemOf(code, subject, list('text')), remedy: `Restart it with ${list('closedBy')}.` };
 }
 

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { randomInt, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import {
+  appendFileSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -230,6 +231,19 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
     await expect.poll(() => warnings.join()).toContain('correct "machines" in');
     await waiting.stop();
     await (await start(5)).joined;
+  });
+
+  it('says what to do if its folder trusts the present CA, but signs with a former one', {
+    tags: ['slow'],
+  }, async () => {
+    const outdated = await init(`${network}.1`);
+    appendFileSync(join(outdated, 'ca.crt'), readFileSync(join(folder, 'ca.crt')));
+    const warnings: string[] = [];
+    const note = (_fields: object, text: string): void => void warnings.push(text);
+    const logger = { debug: note, info: note, warn: note, error: note };
+    const waiting = await start(7, { clusterDir: outdated, logger, logLevel: 'warn' });
+    await expect.poll(() => warnings.join()).toContain('copy the current folder to this machine');
+    await waiting.stop();
   });
 
   it('renews its certificate in time, even if its folder is gone', { tags: ['slow'] }, async () => {

@@ -13,7 +13,7 @@ type Fields = Partial<ReviewedMachine>;
 const reporting = (fields: Partial<MachineSecurity>): Fields => ({ report: MachineSecurity.create(fields) });
 
 /** The machines are voters with mutual TLS, unless their fields say otherwise. */
-function review(machines: readonly Fields[], requiresLogin = false) {
+function review(machines: readonly Fields[], requiresLogin = false, hasFolder = false) {
   const complete = machines.map((fields, at): ReviewedMachine => {
     const name = `n${at + 1}`;
     const subject = fields.role === 'standby' ? { name, registration: name } : { name, id: at + 1 };
@@ -27,7 +27,7 @@ function review(machines: readonly Fields[], requiresLogin = false) {
       ...fields,
     };
   });
-  return reviewSecurity(complete, requiresLogin, 0);
+  return reviewSecurity(complete, { requiresLogin, hasFolder }, 0);
 }
 
 it.each<[string, Fields[], string[]]>([
@@ -98,4 +98,10 @@ it.each<[string, Fields[], boolean]>([
   ],
 ])('the status can say "%s"', (expected, machines, requiresLogin) => {
   expect(securityLine(review(machines, requiresLogin).summary)).toBe(`Security: ${expected}`);
+});
+
+it('advises a copy of the folder, and no restart, to a machine whose folder has another CA', () => {
+  const machines = [{}, { peer: { ...MUTUAL, caKeys: ['key', 'former'] } }];
+  const remedies = [false, true].map((hasFolder) => review(machines, true, hasFolder).problems[0]?.remedy);
+  expect(remedies).toEqual([expect.stringMatching(/^Restart it/), expect.stringMatching(/^Copy the current/)]);
 });

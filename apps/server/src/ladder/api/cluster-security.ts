@@ -14,7 +14,7 @@ interface Sources {
 }
 
 export function clusterSecurity(
-  { member: { state }, inspector, registrar }: Sources,
+  { member: { state, config }, inspector, registrar }: Sources,
   view: ClusterView,
 ): SecurityReview {
   // A member with a fault does not count as answering, but its ports are open.
@@ -24,7 +24,8 @@ export function clusterSecurity(
   const standbys = view.standbys
     .filter(({ connected }) => connected)
     .map((one) => reviewedMachine(one, one.clientUrls, decode(registrar.hostReportOf(one.registrationId))));
-  return reviewSecurity([...members, ...standbys], state.mvcc.auth.enabled, Date.now());
+  const setup = { requiresLogin: state.mvcc.auth.enabled, hasFolder: Boolean(config.clusterDir) };
+  return reviewSecurity([...members, ...standbys], setup, Date.now());
 }
 
 /** Any process that reaches the peer port can send these bytes. */
