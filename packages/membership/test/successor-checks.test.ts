@@ -59,7 +59,7 @@ describe('a drain', () => {
     [
       'cannot be cancelled while the replacement that an operator added is there',
       { replaces: 3 },
-      `replacing: ${n(4)} was added to replace ${n(3)}; to keep ${n(3)}, remove that one: "ctl member remove n4"`,
+      `replacing: ${n(4)} was added to replace ${n(3)}; to keep ${n(3)}, remove that one`,
     ],
   ])('%s', (_, successor, expected) => {
     expect(verdict(checkDrainCancel(view([...PAIR, voter(3, DRAINED), learner(4, successor)]), 3))).toBe(expected);

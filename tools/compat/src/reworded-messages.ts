@@ -10,7 +10,6 @@ const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, str
   'packages/membership': [
     ['has been silent for', 'has been unreachable for'],
     [/(quorum \d), slack/g, '$1, spare voters'],
-    [/remove that one(?=`)/g, '$&: "ctl member remove n4"'],
   ],
 };
 

@@ -3,12 +3,10 @@
  * planner's decision, and may change. This check only refuses a drain that could never finish, and says what to do
  * instead.
  */
-
 import { assess, takesPlaceOf } from '../planner/situation.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
-import { memberArgument } from '../view/member-argument.js';
 import { countJoining, countSuccessors, whyNoSuccessor } from './successors.js';
 
 export function checkDrain(view: ClusterView, id: number, policy: Policy = defaults()): CheckResult {
@@ -57,10 +55,9 @@ export function checkDrainCancel(view: ClusterView, id: number): CheckResult {
   const successor = view.members.find((other) => other.origin === 'operator' && takesPlaceOf(other, member));
   if (successor === undefined) return ALLOWED;
   const who = describeMember(member);
-  const remove = `ctl member remove ${memberArgument(successor, view.members)}`;
   return refuse(
     'replacing',
-    `${describeMember(successor)} was added to replace ${who}; to keep ${who}, remove that one: "${remove}"`,
+    `${describeMember(successor)} was added to replace ${who}; to keep ${who}, remove that one`,
   );
 }
 

@@ -2,8 +2,8 @@
 import { checkAddMember } from '../commands/add-check.js';
 import type { Policy } from '../policy/policy.js';
 import type { ClusterView } from '../view/cluster-view.js';
-import { memberArgument } from '../view/member-argument.js';
 import type { StandbyView } from '../view/standby-view.js';
+import { memberArgument } from './member-argument.js';
 import { type Problem, problemOf } from './problem.js';
 import { withCommand } from './remedy.js';
 

@@ -9,8 +9,8 @@ import { assess } from '../planner/situation.js';
 import type { Policy } from '../policy/policy.js';
 import { checkPromote } from '../rules/promote-check.js';
 import { type ClusterView, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
-import { memberArgument } from '../view/member-argument.js';
 import { crowdsZone } from './crowded-zones.js';
+import { memberArgument } from './member-argument.js';
 import { type Problem, problemOf } from './problem.js';
 import { commandLine, setSize, withCommand } from './remedy.js';
 

@@ -5,9 +5,9 @@ import { triggersOf } from '../planner/promotion.js';
 import { sizeToSurvive, sizeToVote } from '../planner/size-advice.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView } from '../view/cluster-view.js';
-import { memberArgument } from '../view/member-argument.js';
 import type { StandbyView } from '../view/standby-view.js';
 import { crowdsZone } from './crowded-zones.js';
+import { memberArgument } from './member-argument.js';
 import { type Problem, problemOf } from './problem.js';
 import { commandLine, setSize, withCommand } from './remedy.js';
 

@@ -3,6 +3,7 @@
 export { checkReplaceBySpare } from '../commands/replace-check.js';
 export { type SizingCommand, sizeAfter } from '../commands/size-change.js';
 export { addAsSpare, drainedProblems } from '../diagnosis/drained.js';
+export { hasNamesake, memberArgument } from '../diagnosis/member-argument.js';
 export { zoneProblems } from '../diagnosis/redundancy.js';
 export { commandLine, setSize, withCommand } from '../diagnosis/remedy.js';
 export { evenVoterProblems, overSizeProblems, sizeChosenBy, underSizeProblems } from '../diagnosis/voter-count.js';
@@ -10,4 +11,3 @@ export { lostProblem, sizeProblems, unstartedProblem } from '../diagnosis/waitin
 export { definedSettings, faultOfPolicy, POLICY_RANGES, type SparePolicy } from '../policy/policy.js';
 export { isStarting } from '../rules/down-time.js';
 export { paceOf, staysSlow } from '../rules/pace.js';
-export { hasNamesake, memberArgument } from '../view/member-argument.js';

@@ -1,5 +1,5 @@
 /** How a suggested command refers to a member. */
-import type { MemberView } from './cluster-view.js';
+import type { MemberView } from '../view/cluster-view.js';
 
 type Named = Pick<MemberView, 'id' | 'name'>;
 
