@@ -6,10 +6,10 @@ import { Network } from './network.js';
 import { Kubelet } from './node/kubelet.js';
 import { serveKubelet } from './node/kubelet-server.js';
 
-/** The tag of the last release's image. Every other name and tag stands for the image of this checkout. */
+/** The tag of the released image. Every other name and tag stands for the image of this checkout. */
 export const RELEASED_TAG = 'released';
 
-/** The last release of the product. */
+/** The release of version 4. */
 export interface Released {
   /** The folder of its chart. */
   readonly chart: string;

@@ -1,4 +1,4 @@
-/** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from the last release. */
+/** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from an earlier release. */
 import { strict as assert } from 'node:assert';
 import { follow, syncWithoutLookup } from '../follow-manual.js';
 import { RELEASED_TAG } from '../lab.js';
