@@ -30,7 +30,8 @@ export function encodeValue(name: string, value: unknown, refused: readonly Loss
   } catch (error) {
     problem = (error as Error).message;
   }
-  throw invalidArgument(name, `must be plain data: ${problem}`);
+  const classes = refused.includes('methods') ? ', without instances of your own classes' : '';
+  throw invalidArgument(name, `must be plain data${classes}: ${problem}`);
 }
 
 /** The result shares no memory with `bytes`. */
