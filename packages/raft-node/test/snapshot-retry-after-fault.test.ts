@@ -6,12 +6,22 @@ const PEER = 2;
 it('retries a snapshot as soon as the fault of its peer ends, once for each streak of failures', () => {
   const backoff = new SnapshotBackoff();
   const waitsAfterFault = (): boolean => {
-    backoff.failed(PEER);
-    backoff.failed(PEER);
+    backoff.failed(PEER, 'disk full');
+    backoff.failed(PEER, 'disk full');
     backoff.faultEnded(PEER);
     return backoff.isWaiting(PEER);
   };
   expect([waitsAfterFault(), waitsAfterFault()]).toEqual([false, true]);
   backoff.succeeded(PEER);
   expect(waitsAfterFault()).toBe(false);
+});
+
+it('names the last cause from the second failure in a row, until a snapshot succeeds', () => {
+  const backoff = new SnapshotBackoff();
+  backoff.failed(PEER, 'restarted');
+  expect(backoff.repeatedFailure(PEER)).toBeNull();
+  backoff.failed(PEER, 'disk full');
+  expect(backoff.repeatedFailure(PEER)).toBe('disk full');
+  backoff.succeeded(PEER);
+  expect(backoff.repeatedFailure(PEER)).toBeNull();
 });

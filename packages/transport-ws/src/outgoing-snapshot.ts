@@ -122,8 +122,7 @@ export class OutgoingSnapshot {
 
   async #transfer(channel: Channel, header: Uint8Array, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const { ws, socket } = channel;
-    const onClosed = (): void =>
-      this.fail(new TransportError('disconnected', `the snapshot stream to ${this.peer} broke`));
+    const onClosed = (): void => this.fail(new TransportError('disconnected', 'the snapshot stream broke'));
     const keepAlive = new KeepAlive(this.#env, ws, socket, {
       heard: ignore,
       isFull: () => false,
@@ -146,10 +145,7 @@ export class OutgoingSnapshot {
       ws.send(encodeSnapshotEnd(this.bytes, hash.digest()));
       const outcome = await this.#answer();
       if (outcome.kind !== 'staged') {
-        throw new TransportError(
-          OUTCOME_CODE[outcome.kind],
-          `${this.peer} did not stage the snapshot: ${outcome.text}`,
-        );
+        throw new TransportError(OUTCOME_CODE[outcome.kind], `the peer did not stage the snapshot: ${outcome.text}`);
       }
       closeSocket(ws, CloseCode.done, '');
     } catch (error) {

@@ -1,12 +1,17 @@
 /** The status warns of a limit before it is reached, and the warning ends with its cause. */
+import { randomBytes } from 'node:crypto';
 import { KVService, LadderService } from '@understudy/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { CheckedFleet } from '../src/ladder/checked-fleet.js';
 import { DirectClient } from '../src/machines/direct-client.js';
 import { type Fleet, withFleet } from '../src/machines/fleet.js';
 import type { Machine } from '../src/machines/machine.js';
-import { begin, MINUTE_MS, UNHURRIED } from './fleets.js';
+import { allStandBy, begin, follower, MINUTE_MS, UNHURRIED } from './fleets.js';
 
 vi.setConfig({ testTimeout: 600_000 });
+
+/** A new member needs a snapshot. */
+const SHORT_LOG = ['--snapshot-count=5', '--snapshot-catchup-entries=1'];
 
 function atLeader(fleet: Fleet) {
   const client = new DirectClient(fleet);
@@ -74,4 +79,59 @@ test('few descriptors are reported at once, and a full heap only if it stays ful
     expect(await codesAfter(1, 0.5)).toEqual([]);
     expect(await codesAfter(4, 0.9)).toEqual(['few-descriptors']);
     expect(await codesAfter(2, 0.9)).toEqual(['heap-nearly-full', 'few-descriptors']);
+  }));
+
+/** Starts a cluster with 2 MB of values, and a learner whose disk has room for half of them. */
+async function beginWithSmallLearner(fleet: Fleet): Promise<Machine> {
+  const [leader] = fleet.add(1) as [Machine];
+  await begin(fleet, 1);
+  const client = new DirectClient(fleet);
+  for (let key = 1; key <= 20; key++) {
+    const put = { key: Uint8Array.of(key), value: randomBytes(100_000) };
+    await fleet.done(client.call(leader, KVService.methods.put, put));
+  }
+  const [learner] = fleet.add(1) as [Machine];
+  await new CheckedFleet(fleet).operator.add(learner, { role: 'learner', addedAs: learner.name });
+  learner.start();
+  await fleet.until('it is a member', MINUTE_MS, () => learner.memberId !== 0);
+  learner.files.capacityBytes = learner.files.usedBytes + 1_000_000;
+  await fleet.run(MINUTE_MS);
+  return learner;
+}
+
+test('a copy that keeps failing is reported with its cause, until one succeeds', () =>
+  withFleet({ voters: 1, flags: [...UNHURRIED, ...SHORT_LOG] }, async (fleet) => {
+    const learner = await beginWithSmallLearner(fleet);
+    const { problems } = atLeader(fleet);
+    for (let look = 0; look < 10; look++) {
+      await fleet.run(17_000);
+      const found = await problems();
+      expect(found.find(({ code }) => code === 'copy-failing')?.text).toMatch(/^m2 .*ENOSPC/);
+    }
+    learner.files.capacityBytes = Number.POSITIVE_INFINITY;
+    await fleet.run(5 * MINUTE_MS);
+    expect(await problems()).toEqual([]);
+  }));
+
+test('a learner that is removed before it has a copy keeps no data that the cluster may lack', () =>
+  withFleet({ voters: 1, flags: [...UNHURRIED, ...SHORT_LOG] }, async (fleet) => {
+    const learner = await beginWithSmallLearner(fleet);
+    await new CheckedFleet(fleet).operator.remove(learner.memberId);
+    await allStandBy(fleet, 1);
+    expect((await atLeader(fleet).problems()).map(({ code }) => code)).toEqual(['standby-drained']);
+  }));
+
+test('a voter that has missed its own removal keeps data that the cluster may lack', () =>
+  withFleet({ voters: 3, flags: UNHURRIED }, async (fleet) => {
+    fleet.add(3);
+    await begin(fleet, 3);
+    const voter = fleet.machine(follower(fleet));
+    const { memberId } = voter;
+    voter.kill();
+    await new CheckedFleet(fleet).operator.remove(memberId);
+    voter.start();
+    await allStandBy(fleet, 1);
+    expect(await atLeader(fleet).problems()).toContainEqual(
+      expect.objectContaining({ code: 'data-set-aside', machine: voter.name }),
+    );
   }));

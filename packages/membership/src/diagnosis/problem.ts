@@ -89,6 +89,11 @@ const KINDS = {
     'Start it again, or start a standby: a new machine with --cluster-dir or --join.',
   ],
   stalled: ['warning', 'makes no progress', CHECK_MEMBER],
+  'copy-failing': [
+    'warning',
+    'has repeatedly failed to copy the data',
+    'Check its free disk space, its log and its network. The leader keeps trying.',
+  ],
   'awaiting-start': ['info', 'was added, and has not started yet', ''],
   'never-started': ['warning', 'was added and has not started', 'Start its machine, or remove it.'],
   'cannot-write': ['warning', 'cannot write', FIX_DISK],

@@ -379,7 +379,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
         logger?.info('everything that the log had lost is refetched');
         queueMicrotask(() => this.emit('recovered'));
       },
-      warn: (text, error) => logger?.warn(text, { error }),
+      warn: (text, error, fields) => logger?.warn(text, { ...fields, error }),
       failed: (error) => {
         logger?.error('the member has failed', { error });
         this.#ticker.stop();
@@ -422,6 +422,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     const meta = { index: snapshot.index, term: snapshot.term, confState: snapshot.confState };
     const staged = await this.#deps.stateMachine.stageSnapshot(meta, chunks).catch((error: unknown) => {
       this.#core.stagingFailed();
+      this.#deps.logger?.warn('receiving a snapshot', { from, error: asError(error) });
       throw error;
     });
     if (this.#core.snapshotStaged(message, staged)) return;

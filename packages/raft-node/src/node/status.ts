@@ -23,6 +23,8 @@ export interface PeerProgress {
   readonly pendingSnapshot: number;
   /** Progress of that snapshot; null if none is being sent. */
   readonly snapshot: SnapshotProgress | null;
+  /** Why its last snapshot failed, if several in a row have failed and it does not replicate yet; null otherwise. */
+  readonly snapshotFailure?: string | null;
   /** Entries behind this member's last index. */
   readonly lag: number;
   /**
@@ -177,6 +179,7 @@ function peerProgress(
     isLearner,
     pendingSnapshot,
     snapshot: sender.progress(id),
+    snapshotFailure: state === 'replicate' ? null : sender.repeatedFailure(id),
     lag: status.lastIndex - match,
     answeredMs: inMs(traffic.unanswered(id)),
     session,

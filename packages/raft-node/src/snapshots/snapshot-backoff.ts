@@ -6,6 +6,7 @@ interface Streak {
   failures: number;
   untilTick: number;
   skippedWait: boolean;
+  cause: string;
 }
 
 export class SnapshotBackoff {
@@ -20,9 +21,16 @@ export class SnapshotBackoff {
     return this.#tick < (this.#peers.get(peer)?.untilTick ?? 0);
   }
 
+  /** The cause of the last failure, if there were several in a row. A single one is normal when a peer restarts. */
+  repeatedFailure(peer: number): string | null {
+    const streak = this.#peers.get(peer);
+    return streak !== undefined && streak.failures > 1 ? streak.cause : null;
+  }
+
   /** The first failure is retried at once. */
-  failed(peer: number): void {
-    const streak = this.#peers.get(peer) ?? { failures: 0, untilTick: 0, skippedWait: false };
+  failed(peer: number, cause: string): void {
+    const streak = this.#peers.get(peer) ?? { failures: 0, untilTick: 0, skippedWait: false, cause };
+    streak.cause = cause;
     streak.untilTick = this.#tick + Math.min(2 ** streak.failures - 1, MAX_WAIT_TICKS);
     streak.failures++;
     this.#peers.set(peer, streak);

@@ -27,7 +27,7 @@ export interface SnapshotSenderDeps {
   /** The snapshot is on its way. */
   readonly sent: (to: number) => void;
   readonly report: (to: number, outcome: 'finished' | 'failed') => void;
-  readonly warn: (text: string, error: Error) => void;
+  readonly warn: (text: string, error: Error, fields: { readonly to: number }) => void;
 }
 
 export interface SnapshotSenderLimits {
@@ -126,6 +126,10 @@ export class SnapshotSender {
     const { sentBytes, source, totalBytes } = stream;
     const { index } = stream.view.snapshot.meta;
     return { index, sentBytes, totalBytes: Math.max(totalBytes, sentBytes), source };
+  }
+
+  repeatedFailure(to: number): string | null {
+    return this.#backoff.repeatedFailure(to);
   }
 
   /** Called by the core, which sends the returned snapshot in its next Ready. */
@@ -258,8 +262,7 @@ export class SnapshotSender {
     this.deps.stateMachine.openSnapshot((error, snapshot) => {
       this.#opening = false;
       if (error !== null || snapshot === null) {
-        this.deps.warn('opening a snapshot of the state', error ?? new Error('the state machine gave none'));
-        this.#backoff.failed(to);
+        this.#failed(to, 'opening a snapshot of the state', error ?? new Error('the state machine gave none'));
         return;
       }
       if (this.#discardOpening) {
@@ -294,12 +297,16 @@ export class SnapshotSender {
     this.#streams.delete(to);
     if (error === null) this.#backoff.succeeded(to);
     else {
-      this.deps.warn(`sending a snapshot to member ${to}`, error);
-      this.#backoff.failed(to);
+      this.#failed(to, 'sending a snapshot', error);
       // The cause may be in this view of the state, which does not see later repairs.
       if (source === this.deps.self && !view.retired) this.#retire(view);
     }
     this.deps.report(to, error === null ? 'finished' : 'failed');
+  }
+
+  #failed(to: number, text: string, error: Error): void {
+    this.deps.warn(text, error, { to });
+    this.#backoff.failed(to, error.message);
   }
 
   #retire(view: View): void {

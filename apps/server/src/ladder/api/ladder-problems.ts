@@ -50,6 +50,7 @@ export function visibleProblems(
   const isSizeSet = (sizeChosenBy(view, policy.policy) ?? 'leader') !== 'leader';
   const problems = rankProblems([
     ...absent,
+    ...failingCopies(member),
     ...[...local, ...memberProblems(view, member.state)].filter((problem) => !isExplained(problem)),
     ...clusterSecurity({ member, inspector: executor.inspector, registrar }, view).problems,
     ...spaceProblems(member),
@@ -83,6 +84,14 @@ function absentMembers({ state, peerFaults }: Member, view: ClusterView, policy:
       if (member.lost) return lostProblem(policy, member);
       return awaitsStart(state, member.id) ? unstartedProblem(view, policy, member, causes.get(member.id) ?? '') : [];
     });
+}
+
+function failingCopies({ node, state }: Member): Problem[] {
+  return node
+    .status()
+    .peers.flatMap(({ id, recentActive, snapshotFailure }) =>
+      recentActive && snapshotFailure ? problemOf('copy-failing', namedMember(state, id), snapshotFailure) : [],
+    );
 }
 
 /** If a spare machine runs but cannot vote, another one with the same setup would not help. */
