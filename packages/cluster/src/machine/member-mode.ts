@@ -25,6 +25,7 @@ import { type MemberRejection, type Rejections, rejectionByState } from '../peer
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { Registrar } from '../registry/registrar.js';
+import { hasLeft } from '../tables/has-left.js';
 import type { Mode, ModeEnd } from './mode.js';
 
 /** How long the leader may take to record a new address, in election timeouts. */
@@ -193,8 +194,8 @@ export abstract class MemberMode<
     if (why === 'leaving' || why === 'removed') {
       // Read while the state is open and a leader is known: the standby mode starts with this report.
       this.#lastCluster ??= memberReport(this.member) ?? this.#bareReport;
-      const { voters, votersOutgoing } = state.confState;
-      const mayHaveOwnWrites = voters.includes(id) || votersOutgoing.includes(id) || node.status().stateLost;
+      const mayVote = !hasLeft(id, state) && !state.confState.learners.includes(id);
+      const mayHaveOwnWrites = mayVote && this.member.log.lastIndex() > 0;
       if (why === 'removed') void this.end({ kind: 'removed', cluster: this.#lastCluster, mayHaveOwnWrites });
       else if (this.#phase === 'running') this.#leave();
     } else if (why === 'rolled-back') {

@@ -13,8 +13,8 @@ export type Exclusion =
       readonly kind: 'removed';
       readonly cluster: ClusterReport | null;
       /**
-       * Its own state still has it as a voter, or is lost. It may then be an old copy that formed a quorum with others of
-       * its kind, and has writes that the cluster lacks.
+       * Its log has entries, and its own state does not show that it lacks a vote. It may then be an old copy that formed a
+       * quorum with others of its kind, and has writes that the cluster lacks.
        */
       readonly mayHaveOwnWrites?: boolean;
     }
