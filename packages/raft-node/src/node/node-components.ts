@@ -104,7 +104,7 @@ export function createComponents<Result, Local>(
       stream: (to, header, snapshot, done, pace) => effects.streamSnapshot(to, header, snapshot, done, pace),
       report: (to, outcome) => hooks.input(() => raw.reportSnapshot(to, outcome)),
       sent: (to) => retention.snapshotSent(to),
-      warn: (text, error, fields) => effects.warn(text, error, fields),
+      warn: (text, error) => effects.warn(text, error),
     },
     { ...options, keepTicks: toTicks(options, options.snapshotKeepMs) },
   );

@@ -35,7 +35,7 @@ export interface NodeEffects {
   snapshotInstalled(meta: SnapshotMeta): void;
   /** The lost entries are refetched, and the log has recorded that durably: this member votes and counts again. */
   recovered(): void;
-  warn(text: string, error: Error, fields?: object): void;
+  warn(text: string, error: Error): void;
   /** Nothing more is accepted or sent; called once. */
   failed(error: RaftNodeError): void;
 }

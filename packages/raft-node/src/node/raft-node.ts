@@ -379,7 +379,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
         logger?.info('everything that the log had lost is refetched');
         queueMicrotask(() => this.emit('recovered'));
       },
-      warn: (text, error, fields) => logger?.warn(text, { ...fields, error }),
+      warn: (text, error) => logger?.warn(text, { error }),
       failed: (error) => {
         logger?.error('the member has failed', { error });
         this.#ticker.stop();

@@ -27,7 +27,7 @@ export interface SnapshotSenderDeps {
   /** The snapshot is on its way. */
   readonly sent: (to: number) => void;
   readonly report: (to: number, outcome: 'finished' | 'failed') => void;
-  readonly warn: (text: string, error: Error, fields: { readonly to: number }) => void;
+  readonly warn: (text: string, error: Error) => void;
 }
 
 export interface SnapshotSenderLimits {
@@ -297,7 +297,7 @@ export class SnapshotSender {
     this.#streams.delete(to);
     if (error === null) this.#backoff.succeeded(to);
     else {
-      this.#failed(to, 'sending a snapshot', error);
+      this.#failed(to, `sending a snapshot to member ${to}`, error);
       // The cause may be in this view of the state, which does not see later repairs.
       if (source === this.deps.self && !view.retired) this.#retire(view);
     }
@@ -305,7 +305,7 @@ export class SnapshotSender {
   }
 
   #failed(to: number, text: string, error: Error): void {
-    this.deps.warn(text, error, { to });
+    this.deps.warn(text, error);
     this.#backoff.failed(to, error.message);
   }
 
