@@ -108,6 +108,8 @@ test('a copy that keeps failing is reported with its cause, until one succeeds',
       const found = await problems();
       expect(found.find(({ code }) => code === 'copy-failing')?.text).toMatch(/^m2 .*ENOSPC/);
     }
+    await fleet.run(10 * MINUTE_MS);
+    expect(await problems()).toContainEqual(expect.objectContaining({ code: 'stalled', machine: 'm2' }));
     learner.files.capacityBytes = Number.POSITIVE_INFINITY;
     await fleet.run(5 * MINUTE_MS);
     expect(await problems()).toEqual([]);

@@ -137,6 +137,7 @@ export function observeMembers(member: LocalMember, status: RaftNodeStatus): Obs
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
       snapshot: peer?.snapshot ?? null,
+      isCopyFailing: peer?.snapshotFailure != null,
       silentMs: isHere ? 0 : (peer?.answeredMs ?? null),
       recovering: isHere ? status.recovering !== null : (peer?.recovering ?? false),
     };

@@ -74,7 +74,8 @@ function alarmsOf({ policy, nowMs, view }: Situation, member: MemberView): Alarm
   if (member.id === view.leaderId) return [];
   const flapping: AlarmKind[] = flappingUntil(member, policy, nowMs) === null ? [] : ['flapping'];
   if (nowMs < alarmDueAt(member, policy)) return flapping;
-  if (!member.started && !member.answers) return [...flapping, 'never-started'];
+  // A member that reports a fault is running, even if it has no data yet.
+  if (!member.started && !member.answers && member.fault == null) return [...flapping, 'never-started'];
   return member.role === MemberRole.Voter ? flapping : [...flapping, 'stalled'];
 }
 
