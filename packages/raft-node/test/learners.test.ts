@@ -44,6 +44,16 @@ describe('a learner that joins', () => {
     expect(peer()).toMatchObject({ snapshot: null, lag: 0, isLearner: true });
   });
 
+  test('by snapshot answers a waiting read once it has the data, without waiting for a retry', () => {
+    const { cluster, leader } = large(2, { node: { learnerBytesPerSecond: 256 * KIB, readRetryMs: 60_000 } });
+    const learner = cluster.start(4);
+    cluster.settle(cluster.changeMembership(leader.id, join(4)));
+    expect(cluster.time.runUntil(() => learner.core.status().leader === leader.id, 5_000)).toBe(true);
+    const read = cluster.read(4, 20_000);
+    expect(learner.snapshotsInstalled).toBe(0);
+    expect(cluster.settle(read, 30_000)).toMatchObject({ error: null, value: leader.core.status().lastIndex });
+  });
+
   test('by log is held to the budget too, while voters are not, and has everything in the end', () => {
     const slow = { learnerBytesPerSecond: 128 * KIB, learnerMinBytesPerSecond: 64 * KIB };
     const { cluster, leader } = large(500, { node: { ...slow, maxAppendBytes: 16 * KIB, maxInflightBytes: 32 * KIB } });

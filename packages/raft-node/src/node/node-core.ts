@@ -380,7 +380,7 @@ export class NodeCore<Result, Local> {
   #onInstalled(message: Message): void {
     const { snapshot } = message;
     if (snapshot === null) return;
-    const { applier, proposals, reads, requests, compaction } = this.#components;
+    const { applier, proposals, raw, reads, requests, compaction } = this.#components;
     const { effects } = this.#deps;
     const { index, term, confState } = snapshot;
     applier.restored({ index, term, confState });
@@ -388,6 +388,8 @@ export class NodeCore<Result, Local> {
     requests.onSnapshotInstalled();
     compaction.resume();
     reads.reached('applied', index);
+    // The core has ignored the leader's answers if the former configuration lacked it, as that of a new member does.
+    for (const number of reads.retryAll()) this.#input(() => raw.readIndex(number));
     effects.confChanged({ confState, index, change: null });
     effects.snapshotInstalled({ index, term, confState });
   }

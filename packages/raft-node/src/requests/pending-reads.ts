@@ -151,6 +151,11 @@ export class PendingReads {
   /** The numbers of all rounds: the leader that was asked is no longer the leader. */
   leaderChanged(): number[] {
     this.#leaderlessTicks = 0;
+    return this.retryAll();
+  }
+
+  /** The numbers of all unanswered rounds, which the caller must ask again. */
+  retryAll(): number[] {
     const numbers: number[] = [];
     for (const round of this.#asked) this.#askAgain(round, numbers);
     return numbers;
