@@ -73,12 +73,17 @@ class Leader {
 const meanOf = (rates: readonly number[]): number => rates.reduce((sum, rate) => sum + rate, 0) / rates.length;
 
 describe('the rate of learners', () => {
-  test('rises to the highest in two seconds if commits are as fast as usual, and begins anew with the next learner', () => {
+  test('begins at the highest, also if it was lowered for the previous learner', () => {
     const leader = new Leader().feedAfter(5);
-    expect(leader.limiter.rate).toBe(MOST / 4);
-    expect(leader.ticks(20, () => 5).at(-1)).toBe(MOST);
+    expect(leader.ticks(2, () => 20)).toEqual([MOST / 2, MOST / 4]);
     leader.feeding = false;
-    expect(leader.ticks(1, () => 5)).toEqual([MOST / 4]);
+    expect(leader.ticks(1, () => 5)).toEqual([MOST]);
+  });
+
+  test('rises from a quarter to the highest in two seconds if commits are as fast as usual', () => {
+    const leader = new Leader().feedAfter(5);
+    expect(leader.ticks(2, () => 20).at(-1)).toBe(MOST / 4);
+    expect(leader.ticks(20, () => 5).at(-1)).toBe(MOST);
   });
 
   test('is as high as commits allow that may take twice as long as usual', () => {
@@ -101,7 +106,7 @@ describe('the rate of learners', () => {
 
   test('is halved by each commit over the absolute limit, down to the least', () => {
     const rates = new Leader().feedAfter(40).ticks(10, () => 60);
-    expect(rates.slice(0, 2)).toEqual([MOST / 8, MOST / 16]);
+    expect(rates.slice(0, 2)).toEqual([MOST / 2, MOST / 4]);
     expect(rates.at(-1)).toBe(LEAST);
   });
 
@@ -160,7 +165,7 @@ describe('what is sent to learners', () => {
     leader.ticks(1, () => 5);
     expect(new Set(leader.allowed)).toEqual(new Set([32 * 1024]));
     leader.ticks(1, () => 0);
-    expect(leader.allowed.at(-1)).toBe(MOST / 40);
+    expect(leader.allowed.at(-1)).toBe(MOST / 10);
   });
 
   test('by log is a quarter while a snapshot takes the whole rate', () => {

@@ -28,8 +28,6 @@ export interface LearnerLimiterDeps {
 
 const TOLERATED = 2;
 const RISE = 1.1;
-/** A learner's catch-up begins at this share of the highest rate. */
-const FIRST_SHARE = 1 / 4;
 /** The weight of the latest tick in the usual latency, if it was slower than usual and if not. */
 const SLOWER_WEIGHT = 1 / 2;
 const FASTER_WEIGHT = 1 / 20;
@@ -68,7 +66,7 @@ export class LearnerLimiter {
     private readonly deps: LearnerLimiterDeps,
     private readonly limits: LearnerLimits,
   ) {
-    this.#rate = this.#bounded(limits.learnerBytesPerSecond * FIRST_SHARE);
+    this.#rate = limits.learnerBytesPerSecond;
   }
 
   /** Bytes a second. */
@@ -131,9 +129,7 @@ export class LearnerLimiter {
     const { heartbeatIntervalMs, learnerBytesPerSecond } = this.limits;
     const least = this.#bounded((grownBytes * ARRIVING * 1000) / heartbeatIntervalMs);
     if (slowestMs > 0 && (!isFeeding || this.#rate < LOW * least)) this.#learnUsual(slowestMs);
-    const next = isFeeding
-      ? this.#rate * (this.#isSlow(slowestMs) ? 1 / 2 : RISE)
-      : learnerBytesPerSecond * FIRST_SHARE;
+    const next = isFeeding ? this.#rate * (this.#isSlow(slowestMs) ? 1 / 2 : RISE) : learnerBytesPerSecond;
     this.#rate = this.#bounded(Math.max(least, next));
     // Without writes no commit is delayed, and there may be no turn before the next tick.
     this.#allow(0, slowestMs > 0 ? PIECE_BYTES : Number.POSITIVE_INFINITY, isSending() ? LOG_SHARE : 0);
