@@ -45,6 +45,10 @@ export class ObservedLog implements RaftLog {
     this.log.fetch(lo, hi, maxBytes, done);
   }
 
+  evictThrough(index: number): void {
+    this.log.evictThrough?.(index);
+  }
+
   append(write: LogWrite, done: Done): void {
     this.checks.onAppend(this.process, write);
     this.log.append(write, (error) => {

@@ -71,7 +71,7 @@ export interface RaftLog {
    * the log is compacted through `lo` if that entry is applied; otherwise the member stops.
    */
   fetch(lo: number, hi: number, maxBytes: number, done: (error: Error | null) => void): void;
-  /** @deprecated The node does not call it. A log limits the entries in memory by itself. */
+  /** A hint that no member needs the entries up to `index` now, so that they need not be kept in memory. */
   evictThrough?(index: number): void;
   /**
    * Queues one write. Writes become durable in order; everything queued while a sync runs goes into the next batch.

@@ -9,6 +9,7 @@ import { RaftNodeError } from '../contracts/errors.js';
 import { type ResolvedOptions, toTicks } from '../contracts/options.js';
 import type { StagedSnapshot } from '../contracts/state-machine.js';
 import type { Lane } from '../contracts/transport.js';
+import { LogEviction } from '../log/log-eviction.js';
 import type { ConfChangeDone, TransferDone } from '../requests/leader-requests.js';
 import type { CallDone } from '../requests/peer-calls.js';
 import type { PendingProposal, ProposalDone } from '../requests/pending-proposals.js';
@@ -26,6 +27,7 @@ export class NodeCore<Result, Local> {
   readonly #options: ResolvedOptions;
   readonly #components: NodeComponents<Result, Local>;
   readonly #readyLoop: ReadyLoop<Result, Local>;
+  readonly #eviction: LogEviction;
   readonly #quorum: QuorumConnectivity;
   /** Null without `earlyFailover`. */
   readonly #leaderSilence: LeaderSilence | null;
@@ -42,6 +44,7 @@ export class NodeCore<Result, Local> {
     this.#options = options;
     this.#components = createComponents(deps, options, this.#hooks());
     this.#readyLoop = new ReadyLoop(this.#components, deps.effects, options);
+    this.#eviction = new LogEviction(deps.log, this.#components.raw);
     this.#quorum = new QuorumConnectivity(options.id);
     this.#leaderSilence = options.earlyFailover
       ? new LeaderSilence(options.id, this.#ticks(options.electionTimeoutMs), (id) =>
@@ -224,6 +227,7 @@ export class NodeCore<Result, Local> {
       proposals.tryAgain();
       requests.tick((id) => this.#quorum.isConnected(id));
       compaction.tick();
+      this.#eviction.tick(this.applied);
       sender.tick();
       recovery.tick();
       learners.tick();
