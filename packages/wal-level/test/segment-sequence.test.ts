@@ -44,7 +44,7 @@ describe('the next segment', () => {
     expect(device.calls).toEqual(calls);
   });
 
-  test('gets its zeros again after a segment of small frames', () => {
+  test('is preallocated again after a segment of small frames', () => {
     const { device, sequence } = sequenceOf({ last: 2 });
     for (const bytes of [100, 50, 50]) write(sequence, bytes);
     device.end('make 3 of 0');

@@ -225,7 +225,7 @@ describe.each(ENGINES)('a directory with %s', (engine) => {
     expect(await openLog(directory, { engine: other })).toMatchObject({ engine, verdict: 'clean', bootCount: 2 });
   });
 
-  test('does not get its engine from an opening that was refused', async () => {
+  test('records no engine when an open is refused', async () => {
     const directory = await temporaryDirectory();
     await expect(WalLevel.open({ directory }, { engine: other })).rejects.toMatchObject({ code: 'identity-required' });
     expect((await openLog(directory)).engine).toBe(engine);

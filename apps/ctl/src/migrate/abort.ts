@@ -52,7 +52,7 @@ export async function abort(move: Move, { patienceMs = PATIENCE_MS } = {}): Prom
   );
 }
 
-/** Adds the manual way to a failure of a call to the target. */
+/** Adds the steps for a manual abort to the error of a call to the target. */
 export function explainAbortFailure(error: unknown): unknown {
   const failure = error instanceof CtlError ? error.cause : error;
   const isOfTarget = failure instanceof ClientError && failure.code !== 'FAILED_PRECONDITION';

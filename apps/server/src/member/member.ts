@@ -197,7 +197,7 @@ export class Member extends ReleasedMember implements LocalMember {
     return this.#raising;
   }
 
-  /** Replicated; for this member by default. */
+  /** Raises an alarm through the log. `memberId` defaults to this member. */
   async raiseAlarm(alarm: AlarmType, memberId: number = this.id): Promise<void> {
     await this.propose(commands.raiseAlarm, { action: AlarmAction.ACTIVATE, memberId, alarm });
   }
