@@ -1,4 +1,5 @@
 // Builds with turbo, whose cache reduces an unchanged build to about a second.
+import { withCacheGuard } from './cache-guard.mjs';
 import { runCaptured } from './captured-command.mjs';
 import { ROOT } from './root.mjs';
 import { toolCommand } from './tool-command.mjs';
@@ -12,12 +13,14 @@ export const EVERYTHING = ['build', ...COMMANDS];
 export async function buildWhenNeeded(tasks) {
   useWorkspaceTools();
   const label = tasks === COMMANDS ? 'building the commands' : 'building';
-  await runCaptured(label, ...toolCommand(ROOT, 'turbo', ['run', ...tasks, '--output-logs=full']), {
-    cwd: ROOT,
-    detail: (line) => /^(\S+):\w+:/.exec(line)?.[1] ?? '',
-    quietWhen: (output) => output.includes('FULL TURBO'),
-    explain: outputOfFailedTasks,
-  });
+  await withCacheGuard(ROOT, () =>
+    runCaptured(label, ...toolCommand(ROOT, 'turbo', ['run', ...tasks, '--output-logs=full']), {
+      cwd: ROOT,
+      detail: (line) => /^(\S+):\w+:/.exec(line)?.[1] ?? '',
+      quietWhen: (output) => output.includes('FULL TURBO'),
+      explain: outputOfFailedTasks,
+    }),
+  );
 }
 
 /**
