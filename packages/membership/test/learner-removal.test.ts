@@ -26,6 +26,11 @@ describe('a learner is removed', () => {
       { ...OWN, ...silentFor(360_000) },
       'stalled | remove n4: it has made no progress for 6m',
     ],
+    [
+      'the automation added it, and its first copy is stuck',
+      { ...OWN, ...BEHIND, started: false, track: { ...BEHIND.track, progressAtMs: NOW_MS - 360_000 } },
+      'stalled, counted | remove n4: it has made no progress for 6m',
+    ],
     ['the automation added it in vain', OWN, 'surplus, counted | remove n4: no voter is missing any more'],
     ['it is a replica that is not needed', { ordinal: 3 }, 'surplus | remove n4: no voter is missing any more'],
   ])('if %s', (_, how, fate) => {

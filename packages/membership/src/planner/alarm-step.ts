@@ -3,7 +3,7 @@
  */
 
 import type { Policy } from '../policy/policy.js';
-import { removalDueAt, stallDueAt } from '../rules/down-time.js';
+import { hasNeverStarted, removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import type { AlarmKind } from '../view/alarm.js';
 import { describeMember, findMember, isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';
@@ -74,8 +74,7 @@ function alarmsOf({ policy, nowMs, view }: Situation, member: MemberView): Alarm
   if (member.id === view.leaderId) return [];
   const flapping: AlarmKind[] = flappingUntil(member, policy, nowMs) === null ? [] : ['flapping'];
   if (nowMs < alarmDueAt(member, policy)) return flapping;
-  // A member that reports a fault is running, even if it has no data yet.
-  if (!member.started && !member.answers && member.fault == null) return [...flapping, 'never-started'];
+  if (hasNeverStarted(member)) return [...flapping, 'never-started'];
   return member.role === MemberRole.Voter ? flapping : [...flapping, 'stalled'];
 }
 

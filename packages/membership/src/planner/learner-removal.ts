@@ -6,7 +6,7 @@
 import { isUndersized, shortfallRank } from '../fitness/shortfall.js';
 import { verdictOf } from '../fitness/verdict.js';
 import { formatAge, formatDuration } from '../policy/duration.js';
-import { describeDownTime, removalDueAt, stallDueAt } from '../rules/down-time.js';
+import { describeDownTime, hasNeverStarted, removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { describeMember, isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';
 import { describeLoss, isLost } from '../view/fault.js';
@@ -124,7 +124,7 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
   const stallMs = stallDueAt(member, policy);
   if (nowMs >= stallMs) {
     const since = formatAge(nowMs - stallMs + policy.learnerStallMs);
-    if (!member.started) {
+    if (hasNeverStarted(member)) {
       return remove(situation, member, 'never-started', counts, `remove ${who}: it has not started for ${since}`);
     }
     return remove(situation, member, 'stalled', counts, `remove ${who}: it has made no progress for ${since}`);

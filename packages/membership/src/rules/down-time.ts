@@ -69,6 +69,11 @@ export function describeDownTime(member: MemberView, nowMs: number): string {
   return `has been unreachable for ${formatAge(nowMs - silentSinceMs)}, except for brief periods`;
 }
 
+/** A new member counts as started only when it has the data. If it answers or reports a fault, it is running. */
+export function hasNeverStarted({ started, answers, fault }: MemberView): boolean {
+  return !started && !answers && fault == null;
+}
+
 /** When a learner or reader will have made no progress for `learnerStallMs`; never while it is close to the leader. */
 export function stallDueAt(member: MemberView, policy: Policy): number {
   if (member.track.closeSinceMs !== null) return Number.POSITIVE_INFINITY;
