@@ -39,19 +39,6 @@ describe("the leader's history of its members' health", () => {
     expect([1, 2, 3].map((id) => history.get(id)?.progressAtMs)).toEqual([1000, 1000, 0]);
   });
 
-  it.each([
-    { title: 'counts a copy that starts again after one failure as progress', isCopyFailing: false, last: 3, at: 3000 },
-    { title: 'does not count copies that keep failing as progress', isCopyFailing: true, last: 5, at: 1000 },
-    { title: 'counts a copy that gets further than the failed ones', isCopyFailing: true, last: 6, at: 3000 },
-  ])('$title', ({ isCopyFailing, last, at }) => {
-    const history = new HealthHistory(1000);
-    for (const [second, sentBytes] of [1, 5, 1, last].entries()) {
-      const copy = { replication: 'snapshot', match: 0, snapshot: { sentBytes, totalBytes: 9 } } as const;
-      history.observe([{ ...sees(1, true), ...copy, isCopyFailing }], CONTEXT, 1000 * second);
-    }
-    expect(history.get(1)?.progressAtMs).toBe(at);
-  });
-
   it('counts a member that was unreachable from the first observation as down, but not as flapping', () => {
     const history = new HealthHistory(1000);
     expect(history.observe([sees(1, false, 1100)], CONTEXT, 2000)).toBe(true);

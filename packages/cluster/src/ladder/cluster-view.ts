@@ -136,8 +136,8 @@ export function observeMembers(member: LocalMember, status: RaftNodeStatus): Obs
       isSlow: behindMs > member.config.electionTimeoutMs && isFarBehind(behindMs, status.uncommittedMs ?? 0),
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
-      snapshot: peer?.snapshot ?? null,
-      isCopyFailing: peer?.snapshotFailure != null,
+      // A copy that keeps starting again is no progress, and gives no estimate of its end.
+      snapshot: peer?.snapshotFailure == null ? (peer?.snapshot ?? null) : null,
       silentMs: isHere ? 0 : (peer?.answeredMs ?? null),
       recovering: isHere ? status.recovering !== null : (peer?.recovering ?? false),
     };

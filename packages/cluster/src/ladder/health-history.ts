@@ -37,8 +37,6 @@ export interface Observation extends MemberObservation {
   readonly recovering: boolean;
   readonly fault?: MemberFault | null;
   readonly slowByMs?: number;
-  /** Several snapshots for it have failed in a row. */
-  readonly isCopyFailing?: boolean;
 }
 
 type ObservationContext = TrackContext & Pick<Policy, 'failoverAfterMs'>;
@@ -119,13 +117,7 @@ export class HealthHistory {
       else this.#troubles.set(id, trouble);
       // Snapshots are sent in turn, and a member that waits for its own has not stalled.
       const isQueued = isSendingSnapshot && observation.answers && observation.replication === 'probe';
-      // While copies keep failing, only one that gets further than the others is progress.
-      const furthestBytes = observation.isCopyFailing ? (before?.snapshotSentBytes ?? 0) : 0;
-      this.#tracks.set(id, {
-        ...after,
-        progressAtMs: isQueued ? nowMs : after.progressAtMs,
-        snapshotSentBytes: Math.max(after.snapshotSentBytes, furthestBytes),
-      });
+      this.#tracks.set(id, isQueued ? { ...after, progressAtMs: nowMs } : after);
     }
     return changed;
   }

@@ -23,7 +23,7 @@ export interface PeerProgress {
   readonly pendingSnapshot: number;
   /** Progress of that snapshot; null if none is being sent. */
   readonly snapshot: SnapshotProgress | null;
-  /** Why its last snapshot failed, if several in a row have failed and it does not replicate yet; null otherwise. */
+  /** Why its last snapshot failed, if several in a row have failed, until one succeeds or gets twice as far; else null. */
   readonly snapshotFailure?: string | null;
   /** Entries behind this member's last index. */
   readonly lag: number;

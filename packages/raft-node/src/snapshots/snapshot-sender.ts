@@ -129,7 +129,7 @@ export class SnapshotSender {
   }
 
   repeatedFailure(to: number): string | null {
-    return this.#backoff.repeatedFailure(to);
+    return this.#backoff.repeatedFailure(to, this.#streams.get(to)?.sentBytes ?? 0);
   }
 
   /** Called by the core, which sends the returned snapshot in its next Ready. */
@@ -297,16 +297,16 @@ export class SnapshotSender {
     this.#streams.delete(to);
     if (error === null) this.#backoff.succeeded(to);
     else {
-      this.#failed(to, `sending a snapshot to member ${to}`, error);
+      this.#failed(to, `sending a snapshot to member ${to}`, error, stream.sentBytes);
       // The cause may be in this view of the state, which does not see later repairs.
       if (source === this.deps.self && !view.retired) this.#retire(view);
     }
     this.deps.report(to, error === null ? 'finished' : 'failed');
   }
 
-  #failed(to: number, text: string, error: Error): void {
+  #failed(to: number, text: string, error: Error, sentBytes = 0): void {
     this.deps.warn(text, error);
-    this.#backoff.failed(to, error.message);
+    this.#backoff.failed(to, error.message, sentBytes);
   }
 
   #retire(view: View): void {
