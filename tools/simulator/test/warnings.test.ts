@@ -1,6 +1,6 @@
 /** The status warns of a limit before it is reached, and the warning ends with its cause. */
 import { randomBytes } from 'node:crypto';
-import { KVService, LadderService } from '@understudy/protocol';
+import { KVService, LadderService, StatusCode } from '@understudy/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CheckedFleet } from '../src/ladder/checked-fleet.js';
 import { DirectClient } from '../src/machines/direct-client.js';
@@ -12,6 +12,8 @@ vi.setConfig({ testTimeout: 600_000 });
 
 /** A new member needs a snapshot. */
 const SHORT_LOG = ['--snapshot-count=5', '--snapshot-catchup-entries=1'];
+/** A copy of 2 MB takes longer than `learnerStall`. */
+const SLOW_COPY = ['--learner-bytes-per-second=65536', '--policy=learnerStall=25s'];
 
 function atLeader(fleet: Fleet) {
   const client = new DirectClient(fleet);
@@ -81,8 +83,8 @@ test('few descriptors are reported at once, and a full heap only if it stays ful
     expect(await codesAfter(2, 0.9)).toEqual(['heap-nearly-full', 'few-descriptors']);
   }));
 
-/** Starts a cluster with 2 MB of values, and a learner whose disk has room for half of them. */
-async function beginWithSmallLearner(fleet: Fleet): Promise<Machine> {
+/** Starts a cluster with 2 MB of values, and a learner. */
+async function beginWithLearner(fleet: Fleet): Promise<Machine> {
   const [leader] = fleet.add(1) as [Machine];
   await begin(fleet, 1);
   const client = new DirectClient(fleet);
@@ -94,9 +96,23 @@ async function beginWithSmallLearner(fleet: Fleet): Promise<Machine> {
   await new CheckedFleet(fleet).operator.add(learner, { role: 'learner', addedAs: learner.name });
   learner.start();
   await fleet.until('it is a member', MINUTE_MS, () => learner.memberId !== 0);
+  return learner;
+}
+
+/** The learner's disk has space for half of the values. */
+async function beginWithSmallLearner(fleet: Fleet): Promise<Machine> {
+  const learner = await beginWithLearner(fleet);
   learner.files.capacityBytes = learner.files.usedBytes + 1_000_000;
   await fleet.run(MINUTE_MS);
   return learner;
+}
+
+/** Resolves with the answer or the error. */
+function readLocally(fleet: Fleet, machine: Machine): Promise<unknown> {
+  const { range } = KVService.methods;
+  const request = range.input.create({ key: Uint8Array.of(1), serializable: true });
+  const answer = machine.call(({ dispatcher }) => dispatcher.unary(range, request, { raw: null, timeoutMs: 1000 }));
+  return fleet.done(answer.catch((error: unknown) => error));
 }
 
 test('a copy that keeps failing is reported with its cause, until one succeeds', () =>
@@ -113,6 +129,36 @@ test('a copy that keeps failing is reported with its cause, until one succeeds',
     learner.files.capacityBytes = Number.POSITIVE_INFINITY;
     await fleet.run(5 * MINUTE_MS);
     expect(await problems()).toEqual([]);
+  }));
+
+test.each([
+  { crashes: 1, codes: [] },
+  { crashes: 8, codes: ['copy-failing', 'stalled'] },
+])(
+  'a slow copy that is interrupted $crashes times has the problems $codes, and none when it ends',
+  ({ crashes, codes }) =>
+    withFleet({ voters: 1, flags: [...UNHURRIED, ...SHORT_LOG, ...SLOW_COPY] }, async (fleet) => {
+      const learner = await beginWithLearner(fleet);
+      const { problems } = atLeader(fleet);
+      await fleet.run(20_000);
+      for (let crash = 0; crash < crashes; crash++) {
+        learner.kill();
+        learner.start();
+        await fleet.run(20_000);
+      }
+      expect((await problems()).map(({ code }) => code).sort()).toEqual(codes);
+      await fleet.run(3 * MINUTE_MS);
+      expect(await problems()).toEqual([]);
+    }),
+);
+
+test('a learner without a copy refuses a serializable read, instead of finding no key', () =>
+  withFleet({ voters: 1, flags: [...UNHURRIED, ...SHORT_LOG] }, async (fleet) => {
+    const learner = await beginWithSmallLearner(fleet);
+    expect(await readLocally(fleet, learner)).toMatchObject({ code: StatusCode.UNAVAILABLE, retryable: true });
+    learner.files.capacityBytes = Number.POSITIVE_INFINITY;
+    await fleet.run(2 * MINUTE_MS);
+    expect(await readLocally(fleet, learner)).toMatchObject({ count: 1 });
   }));
 
 test('a learner that is removed before it has a copy keeps no data that the cluster may lack', () =>
