@@ -13,7 +13,7 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 function openStream(mvcc: Mvcc, sink: object): TypedStreamHandler<RangeRequest> {
   const member = {
-    state: { mvcc, ladder: new LadderTable() },
+    state: { mvcc, confState: { voters: [1] }, ladder: new LadderTable() },
     findings: defaultFindings(),
     memory: roomOf(mvcc),
     header: () => undefined,
