@@ -95,6 +95,8 @@ const SUBJECTS: Record<string, () => Promise<Subject>> = {
   async server() {
     const first = await server('first');
     const client = new Client({ endpoints: first.clientUrls }, { timeoutMs: 30_000 });
+    // Otherwise the leader would set the size in some round, and that action has series of its own.
+    await client.ladder.setPolicy({ activeSize: '1' });
     const round = async (name: string): Promise<void> => {
       const other = await server(name, first.peerUrls);
       const becomes = async (mode: string): Promise<void> => {
