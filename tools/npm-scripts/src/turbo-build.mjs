@@ -1,6 +1,7 @@
-// Builds with turbo, whose cache reduces an unchanged build to about a second.
-import { withCacheGuard } from './cache-guard.mjs';
+// Builds with turbo, whose cache reduces an unchanged build to a second or two.
+import { spawnSync } from 'node:child_process';
 import { runCaptured } from './captured-command.mjs';
+import { pruneCache } from './prune-cache.mjs';
 import { ROOT } from './root.mjs';
 import { toolCommand } from './tool-command.mjs';
 import { useWorkspaceTools } from './tool-environment.mjs';
@@ -13,14 +14,20 @@ export const EVERYTHING = ['build', ...COMMANDS];
 export async function buildWhenNeeded(tasks) {
   useWorkspaceTools();
   const label = tasks === COMMANDS ? 'building the commands' : 'building';
-  await withCacheGuard(ROOT, () =>
-    runCaptured(label, ...toolCommand(ROOT, 'turbo', ['run', ...tasks, '--output-logs=full']), {
-      cwd: ROOT,
-      detail: (line) => /^(\S+):\w+:/.exec(line)?.[1] ?? '',
-      quietWhen: (output) => output.includes('FULL TURBO'),
-      explain: outputOfFailedTasks,
-    }),
-  );
+  pruneCache(ROOT, readPlan);
+  await runCaptured(label, ...toolCommand(ROOT, 'turbo', ['run', ...tasks, '--output-logs=full']), {
+    cwd: ROOT,
+    detail: (line) => /^(\S+):\w+:/.exec(line)?.[1] ?? '',
+    quietWhen: (output) => output.includes('FULL TURBO'),
+    explain: outputOfFailedTasks,
+  });
+}
+
+/** If turbo cannot plan, the plan is empty, and the build that follows reports the cause. */
+function readPlan() {
+  const command = toolCommand(ROOT, 'turbo', ['run', ...EVERYTHING, '--dry=json']);
+  const { status, stdout } = spawnSync(...command, { cwd: ROOT, encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
+  return status === 0 ? JSON.parse(stdout) : { globalCacheInputs: { files: {} }, tasks: [] };
 }
 
 /**
