@@ -41,7 +41,8 @@ describe.skipIf(lacks('etcd', 'nginx')).each([
     const users = [];
     // One after the other, so that a proxy spreads their streams over the members.
     for (const n of [1, 2, 3]) {
-      const client = connect({ timeoutMs: 30_000, keepAliveMs: 2000 });
+      // A view's read that a proxy passes to the frozen member takes the whole timeout.
+      const client = connect({ timeoutMs: 5000, keepAliveMs: 2000 });
       onTestFinished(() => client.close());
       const lock = await client.lock(`${key}/${n}`, { ttl: 60 });
       const watcher = client.watch(key);
@@ -63,7 +64,7 @@ describe.skipIf(lacks('etcd', 'nginx')).each([
       await Promise.all([once(newcomer.connections, 'open'), waitUntil('it reads', () => newcomer.get(key, AGAIN))]);
       expect((await watcher.updates().next()).value?.events[0]?.kv.text()).toBe('during');
       await expectEventually('the view is current', () => view.connected && view.get(key)?.text() === 'during');
-      await client.lease.keepAliveOnce(lock.lease);
+      await client.lease.keepAliveOnce(lock.lease, { timeoutMs: 30_000 });
       expect([lock.held(), history.aborted]).toEqual([true, false]);
     }
   });
