@@ -91,6 +91,16 @@ it('a renewal by a deposed leader does not count, although another member has co
   expect((await client.lease.keepAliveOnce(1n)).header?.raftTerm).toBe(2);
 });
 
+it('Understudy is told the timeout of a call, and etcd, which would reset the stream, is not', async () => {
+  const timeoutAt = async (script: Record<string, Handler[]>) => {
+    const { client, lastHeaders } = await scripted(script, { options: { transport: 'grpc' } });
+    await client.put('k', '');
+    return lastHeaders['Put']!['grpc-timeout'];
+  };
+  expect(await timeoutAt({ MemberView: Array(10).fill(answerAs({})) })).toBe('60000m');
+  expect(await timeoutAt({})).toBeUndefined();
+});
+
 describe('a watch stream', () => {
   it('that goes silent disconnects its view, and is opened again', async () => {
     let requests = 0;

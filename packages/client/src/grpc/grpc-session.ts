@@ -37,6 +37,8 @@ export class GrpcSession implements Session, CallOwner {
   pendingBytes = 0;
   /** The number of calls and streams so far. */
   lastId = 0;
+  /** Whether the server is told each call's timeout. Either way, the caller cancels a call whose time is over. */
+  sendsTimeouts = true;
   private readonly deps: GrpcSessionDeps;
   private readonly calls = new Map<number, GrpcCall>();
   private token = '';
@@ -162,7 +164,7 @@ export class GrpcSession implements Session, CallOwner {
     // etcd refuses even a login that carries an expired token.
     const sendsToken = token !== '' && call.path !== AuthService.methods.authenticate.path;
     const headers = grpcHeaders(this.deps.basePath + call.path, sendsToken ? token : undefined, requireLeader);
-    if (timeoutMs !== undefined) headers['grpc-timeout'] = `${Math.ceil(timeoutMs)}m`;
+    if (timeoutMs !== undefined && this.sendsTimeouts) headers['grpc-timeout'] = `${Math.ceil(timeoutMs)}m`;
     call.begin(this.deps.http2.request(headers));
     if (payload !== undefined) call.write(payload);
   }

@@ -107,6 +107,8 @@ export class GrpcTransport implements Transport {
       const server = await identifyServer(this.session);
       if (!this.session.acceptsCalls) throw new Error('the server is stopping');
       clearTimeout(this.dialTimer);
+      // etcd resets a stream at its timeout. nginx takes that for a failure, and avoids the member for ten seconds.
+      this.session.sendsTimeouts = server.etcd === undefined;
       this.hasOpened = true;
       this.deps.events.opened(server);
     } catch (error) {

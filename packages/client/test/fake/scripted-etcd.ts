@@ -1,6 +1,6 @@
 // A gRPC server that shows on demand what a real etcd or proxy shows only by chance.
 import { once } from 'node:events';
-import { createServer, type ServerHttp2Stream } from 'node:http2';
+import { createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { encodeGrpcMessage, findMethodByPath, ResponseHeader } from '@understudy/protocol';
 import { onTestFinished } from 'vitest';
@@ -30,6 +30,7 @@ export async function scripted(
   { version = '3.7.0', deps, options, headerOf = () => header }: Setup = {},
 ) {
   const calls: string[] = [];
+  const lastHeaders: Record<string, IncomingHttpHeaders> = {};
   const server = createServer().on('stream', (stream: ServerHttp2Stream, headers) => {
     const { name, output, service } = findMethodByPath(String(headers[':path']))!;
     const answer = (fields: object = {}): void => {
@@ -40,8 +41,9 @@ export async function scripted(
       );
     };
     calls.push(name);
+    lastHeaders[name] = headers;
     stream.on('error', () => {}).resume();
-    const handler = service.startsWith('understudy') ? refuse(12, '') : script[name]?.shift();
+    const handler = script[name]?.shift() ?? (service.startsWith('understudy') ? refuse(12, '') : undefined);
     if (handler === undefined) answer();
     else handler(stream, answer);
   });
@@ -49,5 +51,5 @@ export async function scripted(
   const endpoints = [`127.0.0.1:${(server.address() as AddressInfo).port}`];
   const client = new Client({ endpoints, ...deps }, { timeoutMs: 60_000, ...options });
   onTestFinished(() => client.close().then(() => void server.close()));
-  return { client, calls };
+  return { client, calls, lastHeaders };
 }
