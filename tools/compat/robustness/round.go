@@ -28,6 +28,9 @@ var traffics = map[string]traffic.Traffic{
 	"kubernetes-create": traffic.KubernetesCreateDelete,
 }
 
+// lastKey is the key of the round's last write.
+const lastKey = "tombstone"
+
 type load struct {
 	name       string
 	profile    traffic.KeyValue
@@ -153,7 +156,7 @@ func (c *cluster) endRecording(rec *recording) (revision int64, err error) {
 	c.until("a last write", func() error {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
-		answer, err := last.Put(ctx, "tombstone", strconv.Itoa(rec.ids.NewRequestID()))
+		answer, err := last.Put(ctx, lastKey, strconv.Itoa(rec.ids.NewRequestID()))
 		if err == nil {
 			revision = answer.Header.Revision
 		}

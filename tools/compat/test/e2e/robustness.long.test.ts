@@ -54,11 +54,12 @@ describe.skipIf(lacks('go', 'unshare', 'ip', 'nft') || lacksRoot("etcd's robustn
       expect(Operations).toBeGreaterThan(LEAST_OPERATIONS);
     });
 
-    test.for(LIES)('find the lie %s', ROUND, async ([lie, check], { onTestFinished, signal }) => {
+    test.for(LIES)('find the lie %s', ROUND, async ([lie, check], { signal }) => {
       const folder = mkdtempSync(join(tmpdir(), 'lie-'));
-      onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
       const flags = [`-plant=${lie}`, '-traffic=put', '-faults=isolate-follower', '-hold=3s', `-dir=${folder}`];
-      expect((await decided(flags, signal)).Problems?.join('\n')).toMatch(check);
+      const { Problems, Settings } = await decided(flags, signal);
+      expect(Problems?.join('\n') ?? '', Settings).toMatch(check);
+      rmSync(folder, { recursive: true });
     });
   },
 );
