@@ -46,8 +46,9 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await page.locator('ins', { hasText: '"beta": true' }).waitFor();
     await page.locator('.changes li', { hasText: 'config/shop/flags' }).waitFor();
     await inspect(page, 'keys');
-    await page.getByText('created,').click();
-    await page.getByText('Show the value at this revision').last().click();
+    const firstVersion = page.locator('.versions > li', { hasText: 'created,' });
+    await firstVersion.getByText('created,').click();
+    await firstVersion.getByText('Show the value at this revision').click();
     await page.locator('pre.json', { hasText: '"beta": false' }).waitFor();
   });
 
