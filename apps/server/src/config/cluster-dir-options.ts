@@ -57,6 +57,7 @@ export function clusterDirOptions(
     ...(!given.peerCertFile && !given.peerKeyFile && { peerCertFile: caFile, peerKeyFile: caKeyFile }),
     peerTrustedCaFile: caFile,
     peerCertAllowedHostname: [MACHINE_MARK],
+    standbyMode: 'forward',
     ...given,
     policy: { activeSize: voters, ...given.policy },
   };
