@@ -23,6 +23,8 @@ export async function readClusterDir(folder: string) {
     file,
     caFile,
     passwordFile,
+    /** The text of any setting; empty if there is none. */
+    setting,
     machines: reading(() => hostList(setting('machines')), `${file}: machines: `),
     dataDir: setting('data-dir'),
     backupUrl: setting('backup-url'),
