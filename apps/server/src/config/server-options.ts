@@ -177,8 +177,8 @@ export interface ServerOptions {
    */
   readonly leaveTimeoutMs?: number;
   /**
-   * How a standby serves clients: "redirect" (307), "forward", or "auto": it forwards gRPC and WebSocket and
-   * redirects the rest. Default: "auto".
+   * How a standby serves clients: "redirect" (307), "forward", or "auto": it forwards gRPC, WebSocket and requests
+   * with credentials, and redirects the rest. With clusterDir the default is "forward". Default: "auto".
    */
   readonly standbyMode?: 'auto' | 'redirect' | 'forward';
   /** Initial membership policy, for a cluster that has none yet; change it later with "ctl policy set". */

@@ -14,6 +14,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { encodeFields, frame, PREFACE } from '../../../../packages/rpc-server/test/http2-peer.js';
 import { PORT_OPTIONS } from '../../../../packages/rpc-server/test/ways.js';
 import { VERSION_REPORT } from '../../src/version.js';
+import { jsonCall } from '../json-call.js';
 
 const PROBES = {
   version: VERSION_REPORT,
@@ -24,6 +25,13 @@ const PROBES = {
 
 /** The interval of `dial-member.ts`. */
 const LIFE_CHECK_MS = 5000;
+
+const WITH_CREDENTIALS = [
+  ['a login', '/v3/auth/authenticate', {}],
+  ['a login at the path of etcd 3.3', '/v3beta/auth/authenticate?x=1', {}],
+  ['a request with a token', '/v3/kv/put', { authorization: 'token' }],
+  ['a request with a token as metadata', '/v3/kv/put', { 'grpc-metadata-token': 'token' }],
+] as const;
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -87,6 +95,18 @@ describe('the client port of a standby, over HTTP/1.1', () => {
       'x-forwarded-for': '10.1.2.3, 127.0.0.1',
     });
     expect(received[0]?.headers.origin).toBeUndefined();
+  });
+
+  it.each(WITH_CREDENTIALS)('forwards %s, unless the mode is to redirect', async (_, path, headers) => {
+    const { url } = await member();
+    const statusIn = async (mode: 'auto' | 'redirect') =>
+      (await fetch(`${await standby(mode, [url])}${path}`, { method: 'POST', headers, redirect: 'manual' })).status;
+    expect([await statusIn('auto'), await statusIn('redirect')]).toEqual([418, 307]);
+  });
+
+  it('answers a JSON call with UNAVAILABLE if no member is known', async () => {
+    const { status, body } = await jsonCall(await standby('auto', []), '/v3/kv/put', {});
+    expect([status, body['code']]).toEqual([503, 14]);
   });
 
   it('forwards a request only once, even if two standbys take each other for the leader', async () => {
@@ -404,7 +424,13 @@ describe('the client port of a standby, over HTTP/2', () => {
     }
   });
 
-  it('redirects requests other than gRPC', async () => {
+  it.each(WITH_CREDENTIALS)('forwards %s', async (_, path, headers) => {
+    const standbyUrl = await standby('auto', [(await grpcMember()).url]);
+    const answer = await ask(standbyUrl, { ':method': 'POST', ':path': path, ...headers }, '{}');
+    expect([answer.headers[':status'], answer.body]).toEqual([200, '{}']);
+  });
+
+  it('redirects other requests', async () => {
     const standbyUrl = await standby('auto', ['http://leader:2379']);
     const { headers } = await ask(standbyUrl, { ':method': 'GET', ':path': '/health?x=1' });
     expect(headers).toMatchObject({ ':status': 307, location: 'http://leader:2379/health?x=1' });

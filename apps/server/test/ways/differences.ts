@@ -5,7 +5,7 @@ type Row = readonly [subject: string, leader: string, follower: string, standby:
 
 // biome-ignore format: a table
 export const DIFFERENCES = {
-  http:         ['JSON and other HTTP, without `--standby-mode=forward`', 'served', 'served',  'redirected', 'served'],
+  http:         ['HTTP without credentials, with `--standby-mode=auto`',  'served', 'served',  'redirected', 'served'],
   header:       ['the member id in a response header',                    'own',    'own',     "leader's",   "leader's"],
   serializable: ['the data of a serializable range',                      'own',    'own',     "leader's",   'own'],
   metrics:      ['`/metrics` and probes on the client port',              'own',    'own',     "leader's",   'own'],

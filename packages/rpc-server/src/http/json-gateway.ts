@@ -14,7 +14,7 @@ import {
 } from '@understudy/protocol';
 import { AbortableCall } from '../calls/abortable-call.js';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
-import { toRpcError } from '../calls/errors.js';
+import { gatewayFailure } from './gateway-failure.js';
 import type { RpcTarget } from '../calls/service-table.js';
 import { answer, answerInPieces, answerJson, answerText } from './http-answer.js';
 import { readBody } from './http-request.js';
@@ -94,6 +94,6 @@ export class JsonGateway {
 }
 
 function answerError(response: ServerResponse, error: unknown): void {
-  const { status, body } = gatewayError(toRpcError(error));
+  const { status, body } = gatewayError(gatewayFailure(error));
   answerJson(response, status, body);
 }

@@ -16,7 +16,7 @@ import {
 } from '@understudy/protocol';
 import { AnswerPieces } from '../calls/answer-pieces.js';
 import { startDeadline } from '../calls/deadline-timer.js';
-import { toRpcError } from '../calls/errors.js';
+import { gatewayFailure } from './gateway-failure.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { Call, RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
 import { answerJson, writePieces } from './http-answer.js';
@@ -133,9 +133,9 @@ class JsonAnswers implements StreamSink, MessageSender {
       this.#begin();
       this.#response.end();
     } else if (this.#response.headersSent) {
-      this.#response.end(`${JSON.stringify(gatewayStreamError(toRpcError(error)))}\n`);
+      this.#response.end(`${JSON.stringify(gatewayStreamError(gatewayFailure(error)))}\n`);
     } else {
-      const { status, body } = gatewayError(toRpcError(error));
+      const { status, body } = gatewayError(gatewayFailure(error));
       answerJson(this.#response, status, body);
     }
   }

@@ -6,7 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import { gatewayStreamError, type MethodDescriptor, parseJson, toJson } from '@understudy/protocol';
 import type { WebSocket } from 'ws';
 import { AnswerPieces } from '../calls/answer-pieces.js';
-import { toRpcError } from '../calls/errors.js';
+import { gatewayFailure } from './gateway-failure.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import { scheduled } from '../calls/scheduled-pieces.js';
 import type { RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
@@ -111,7 +111,7 @@ class SocketAnswers implements StreamSink, MessageSender {
     if (this.#ended) return;
     this.#ended = true;
     this.#order.end(() => {
-      if (error !== undefined) this.#socket.send(JSON.stringify(gatewayStreamError(toRpcError(error))));
+      if (error !== undefined) this.#socket.send(JSON.stringify(gatewayStreamError(gatewayFailure(error))));
       this.#socket.close();
     });
   }

@@ -5,6 +5,7 @@ import type { ConnectionOptions } from '../grpc/connection-options.js';
 import { admitRequest, admitUpgrade } from '../http/admit-request.js';
 import { wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
+import { carriesCredentials } from '../proxy/credentials.js';
 import { forwardRequest } from '../proxy/forward-http.js';
 import { Http2Forwarding } from '../proxy/forward-http2.js';
 import { type ForwardedSocket, forwardSocket } from '../proxy/forward-socket.js';
@@ -29,7 +30,10 @@ export interface ForwardingBackendDeps extends ForwardOptions {
 }
 
 export interface ForwardingBackendOptions extends ConnectionOptions {
-  /** `auto` forwards gRPC and WebSocket, and redirects the rest. With `redirect`, gRPC calls fail with UNAVAILABLE. */
+  /**
+   * `auto` forwards gRPC, WebSocket, logins and requests with a token, and redirects the rest. With `redirect`, gRPC calls
+   * fail with UNAVAILABLE.
+   */
   readonly mode: 'auto' | 'forward' | 'redirect';
 }
 
@@ -39,10 +43,10 @@ export function forwardingBackend(deps: ForwardingBackendDeps, options: Forwardi
   const { mode } = options;
   const onDefect = (err: unknown): void =>
     logger.error({ err }, 'a call could not be forwarded because of an internal error');
-  const targets = (isRpc: boolean): readonly URL[] =>
-    mode === 'forward' || (mode === 'auto' && isRpc) ? deps.targets() : [];
-  const targetsOf = ({ headers }: IncomingMessage, isRpc: boolean): readonly URL[] =>
-    wasForwarded(headers) ? [] : targets(isRpc);
+  const targets = (needsForwarding: boolean): readonly URL[] =>
+    mode === 'forward' || (mode === 'auto' && needsForwarding) ? deps.targets() : [];
+  const targetsOf = ({ url, headers }: IncomingMessage, isUpgrade: boolean): readonly URL[] =>
+    wasForwarded(headers) ? [] : targets(isUpgrade || carriesCredentials(url, headers));
   const refusals = refusalsOf(deps);
   const http2 = new Http2Forwarding({ ...deps, ...refusals, tls, targets, onDefect }, options);
   const webSockets = new Set<ForwardedSocket>();

@@ -24,6 +24,7 @@ import type { Http2Stream } from '../http2/http2-stream.js';
 import { MAX_READ_AHEAD_BYTES } from '../http2/read-ahead.js';
 import type { HeaderMap } from '../http2/request-headers.js';
 import type { DialTls } from '../tls/tls-certificates.js';
+import { carriesCredentials } from './credentials.js';
 import { dialFirst, MEMBER_LIMITS } from './dial-member.js';
 import { ForwardedStream, type StreamOwner } from './forwarded-stream.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
@@ -31,8 +32,11 @@ import { type RefusalDeps, refuseRequest } from './refusal.js';
 
 export interface Http2ForwardingDeps extends ForwardOptions, RefusalDeps {
   readonly guard: HostGuard;
-  /** The members to try, in order; empty if the request must not be forwarded, or no member is known. */
-  readonly targets: (isGrpc: boolean) => readonly URL[];
+  /**
+   * The members to try, in order; empty if the request must not be forwarded, or no member is known. A request needs
+   * forwarding if a redirect cannot serve it: it is a gRPC call, or it carries credentials.
+   */
+  readonly targets: (needsForwarding: boolean) => readonly URL[];
   readonly tls: DialTls | undefined;
   /** Whether this process would serve a new connection itself. A client without a token is then asked to open one. */
   readonly servesDirectly?: (() => boolean) | undefined;
@@ -147,7 +151,8 @@ class ForwardedClient implements Http2Host, StreamOwner {
     this.#hasSentToken ||= (headers['token'] ?? headers['authorization']) !== undefined;
     if (!this.#hasSentToken && this.#reconnectGrace === undefined && servesDirectly?.()) this.#askToReconnect();
     const isGrpc = isGrpcRequest(headers);
-    const targets = wasForwarded(headers) ? [] : this.#deps.targets(isGrpc);
+    const needsForwarding = isGrpc || carriesCredentials(headers[':path'], headers);
+    const targets = wasForwarded(headers) ? [] : this.#deps.targets(needsForwarding);
     if (isGrpc) {
       if (admitCall(guard, stream, headers)) this.#forward(stream, headers, targets);
     } else if (targets.length === 0 || this.#answersItself(headers)) {

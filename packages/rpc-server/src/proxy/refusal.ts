@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import { wasForwarded } from '../http/forwarded.js';
 import { answerText } from '../http/http-answer.js';
+import { answerUnavailable } from '../http/unavailable.js';
 import type { ForwardOptions } from './member-socket.js';
 
 export interface RefusalDeps extends Pick<ForwardOptions, 'outage'> {
@@ -36,7 +37,8 @@ export async function refuseRequest(
   request.resume();
   const { status, text, headers } = await refusalOf(deps, request);
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-  answerText(response, status, text);
+  if (status === 503) answerUnavailable(request, response, text, 'not-applied');
+  else answerText(response, status, text);
 }
 
 export async function refuseUpgrade(deps: RefusalDeps, request: IncomingMessage, socket: Duplex): Promise<void> {

@@ -66,7 +66,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'mode',
       choices: ['auto', 'redirect', 'forward'],
       default: 'auto',
-      help: 'how a standby serves clients: "redirect" (307), "forward", or "auto": it forwards gRPC and WebSocket and redirects the rest',
+      help: 'how a standby serves clients: "redirect" (307), "forward", or "auto": it forwards gRPC, WebSocket and requests with credentials, and redirects the rest. With --cluster-dir the default is "forward"',
     },
     {
       name: 'policy',
