@@ -99,7 +99,6 @@ async function status(member: Member): Promise<StatusResponse> {
       ...mvcc.alarms.list().map(textOfAlarm),
       ...(fault === null ? [] : [`this member ${describeFault(fault)}`]),
       ...(shortage === null ? [] : [shortage]),
-      ...member.unreachable(),
     ],
     isLearner: member.isLearner,
     dbSizeQuota: member.config.quotaBackendBytes,

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { Client } from '@understudy/client';
+import { LadderService } from '@understudy/protocol';
 import { waitUntil } from '@understudy/testbed';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { RpcSocket } from '../../src/net/rpc-socket.js';
 import { base64, jsonCall } from '../json-call.js';
 import { type LoneServer, startLoneServer } from '../lone-server.js';
 
@@ -145,17 +147,18 @@ describe('the quota', () => {
 });
 
 describe('a member that cannot be reached', () => {
-  it('is named in the status, with the reason', async () => {
+  it("is named in the member's view with the reason, and is no error of a healthy member", async () => {
     await begin();
     const { clientUrl } = lone;
     // There is a server, and no member behind its port.
     await jsonCall(clientUrl, '/v3/cluster/member/add', { peerURLs: [clientUrl], isLearner: true });
-    await waitUntil('the status says so', async () => {
-      const { body } = await jsonCall(clientUrl, '/v3/maintenance/status', {});
-      return (body['errors'] as string[] | undefined)?.some((text) =>
-        /^member [0-9a-f]{16} cannot be reached: ./.test(text),
-      );
+    const socket = new RpcSocket(clientUrl, { tls: undefined, connect: undefined }, {});
+    onTestFinished(() => socket.close('the test has ended'));
+    await waitUntil('the view says so', async () => {
+      const { faults } = await socket.session.unary(LadderService.methods.memberView, {}, {});
+      return faults.some((text) => /^member [0-9a-f]{16} cannot be reached: ./.test(text));
     });
+    expect((await jsonCall(clientUrl, '/v3/maintenance/status', {})).body).not.toHaveProperty('errors');
   });
 });
 
