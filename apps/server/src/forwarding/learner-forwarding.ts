@@ -1,6 +1,7 @@
 /**
- * Forwards the calls of a member that does not vote, but has clients: a learner that the automation made, and a removed
- * member that is about to stand by. Its own state may be far behind, so it would make a write wait for all of the log.
+ * Forwards the calls of a member that does not vote, but has clients: a learner that the leader may promote by itself,
+ * and a removed member that is about to stand by. Its own state may be far behind, so it would make a write wait for all
+ * of the log.
  */
 
 import { setTimeout } from 'node:timers/promises';
@@ -22,7 +23,7 @@ import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { CallForwarder } from '../dispatch/dispatcher.js';
 import { isNodeLocal } from '../dispatch/learner-methods.js';
 import { withinDeadline } from '../dispatch/within-deadline.js';
-import { isMadeByAutomation } from '../member/health/detectors.js';
+import { forwardsAsLearner } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import type { PeerPort } from '../peers/peer-port.js';
@@ -97,7 +98,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
 
   get forwards(): boolean {
     const record = this.#record;
-    if (record !== undefined && this.#member.isLearner) return isMadeByAutomation(record);
+    if (record !== undefined && this.#member.isLearner) return forwardsAsLearner(record);
     if (record !== undefined) return this.#isBehindReport && this.#reportedSelf?.isLearner === true;
     if (hasLeft(this.#member.id, this.#member.state)) return this.#isLeaving;
     const self = this.#reportedSelf;

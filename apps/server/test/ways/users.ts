@@ -11,7 +11,7 @@ export const key = (name: string, end?: string): object => ({
 });
 export const DENIED = 'permission denied';
 
-export function usersAt({ call, must }: Api, way: Way) {
+export function usersAt({ call, must }: Api, way: Pick<Way, 'synced'>) {
   /** The text of the error that a call must end with. */
   async function refusal(path: string, body: object, token?: string): Promise<string> {
     const answer = await call(path, body, token);

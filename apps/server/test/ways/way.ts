@@ -1,5 +1,6 @@
 /** A way into a cluster: the client port of a machine in some role, with or without TLS. The servers run in this process. */
 import { Authority, freePorts, waitUntil } from '@understudy/testbed';
+import { expect } from 'vitest';
 import { jsonCall } from '../json-call.js';
 import { type Machine, Machines, QUICK_POLICY } from '../machines.js';
 import { clientTls, Port } from './port.js';
@@ -7,19 +8,28 @@ import { clientTls, Port } from './port.js';
 export const ROLES = ['leader', 'follower', 'standby', 'learner'] as const;
 export type Role = (typeof ROLES)[number];
 
-/** The size that gives a second machine its role. With 3 it stays a learner, which waits for a third machine. */
-const ACTIVE_SIZE: Readonly<Record<Role, number>> = { leader: 1, follower: 2, standby: 1, learner: 3 };
+/** The members that an operator adds and that do not vote, each with the request that adds it. */
+export const ADDED_ROLES = {
+  'spare learner': { role: 'LEARNER', promote: 'failover' },
+  'member beyond the size': { role: 'JOIN' },
+  'manual learner': { role: 'LEARNER' },
+  reader: { role: 'READER' },
+} as const;
+export type AddedRole = keyof typeof ADDED_ROLES;
+
+/** The size that gives a second machine its role, if it is not 1. With 3 it stays a learner, which waits for a third machine. */
+const ACTIVE_SIZE: Partial<Record<Role | AddedRole, number>> = { follower: 2, learner: 3 };
 /** A test that blocks the process must not cause an election. */
 const USUAL_FLAGS = ['--election-timeout=10000', '--standby-mode=forward'];
 
-export class Way extends Port {
+export class Way<Of extends Role | AddedRole = Role> extends Port {
   /** The machine that clients dial. Each machine's own `clientUrl` has no TLS, and is for looking at it. */
   entrance!: Machine;
   leader!: Machine;
   #machines!: Machines;
 
   constructor(
-    readonly role: Role,
+    readonly role: Of,
     readonly isSecure: boolean,
   ) {
     super();
@@ -29,12 +39,12 @@ export class Way extends Port {
   async start(flags: readonly string[], entranceFlags: readonly string[] = []): Promise<void> {
     this.#machines = await Machines.open();
     const all = [...USUAL_FLAGS, ...(this.isSecure ? this.#makeCertificates() : []), ...flags];
-    const policy = `--policy=${QUICK_POLICY} activeSize=${ACTIVE_SIZE[this.role]}`;
+    const policy = `--policy=${QUICK_POLICY} activeSize=${ACTIVE_SIZE[this.role] ?? 1}`;
     await this.#startEntrance('n1', [...all, policy, ...(this.role === 'leader' ? entranceFlags : [])]);
     this.leader = this.entrance;
     if (this.role !== 'leader') await this.#startEntrance('n2', [...all, `--join=${this.url}`, ...entranceFlags]);
     await waitUntil(`the entrance is a ${this.role}`, () => this.#hasItsRole());
-    await waitUntil('the entrance is ready', async () => (await this.http('/readyz')).status < 400);
+    await waitUntil('the entrance is ready', async () => (await this.http('/readyz?exclude=non_learner')).status < 400);
     await this.synced();
   }
 
@@ -69,7 +79,7 @@ export class Way extends Port {
     if (mode !== 'peer') return this.role === 'standby';
     const { body } = await jsonCall(this.leader.clientUrl, '/v3/cluster/member/list', {});
     const member = (body['members'] as { ID: string; isLearner?: true }[]).find(({ ID }) => ID === `${memberId}`);
-    return member !== undefined && (member.isLearner === true) === (this.role === 'learner');
+    return member !== undefined && (member.isLearner === true) === (this.role !== 'leader' && this.role !== 'follower');
   }
 
   /** Returns the servers' flags. */
@@ -82,7 +92,12 @@ export class Way extends Port {
 
   async #startEntrance(name: string, flags: readonly string[]): Promise<void> {
     this.entrance = await this.#machines.add(name);
-    const { clientUrl } = this.entrance;
+    const { clientUrl, peerUrl } = this.entrance;
+    if (name === 'n2' && this.role in ADDED_ROLES) {
+      const request = { peerURLs: [peerUrl], ...ADDED_ROLES[this.role as AddedRole] };
+      const added = await jsonCall(this.leader.clientUrl, '/understudy/v1/member/add', request);
+      expect(added).toMatchObject({ status: 200 });
+    }
     this.url = this.isSecure ? `https://127.0.0.1:${(await freePorts(1))[0]}` : clientUrl;
     const urls = [`--listen-client-urls=${clientUrl},${this.url}`, `--advertise-client-urls=${this.url}`];
     await this.entrance.start(...(this.isSecure ? urls : []), ...flags);

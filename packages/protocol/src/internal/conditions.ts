@@ -89,7 +89,7 @@ export const CONDITIONS = {
     probes: ['health', 'grpc'],
   },
   learner: {
-    meaning: 'the member is a reader, or a learner that an operator added',
+    meaning: 'the member is a reader, or a learner that only an operator may promote',
     gate: 'arrival',
     blocks: 'calls for voters',
     check: 'non_learner',

@@ -40,22 +40,16 @@ function corruptionText({ findings }: Member): string {
   return `STATE CORRUPT: ${findings.repair.obstacle || 'it is being repaired'}`;
 }
 
-/**
- * A learner that an operator added has no clients, and refuses those that come. One that the automation made had clients
- * as a standby or as a voter, and nobody has told them: it forwards their calls.
- */
 function refusesClients(member: Member): boolean {
-  return member.isLearner && !isMadeByAutomation(member.state.members.get(member.id));
+  return member.isLearner && !forwardsAsLearner(member.state.members.get(member.id));
 }
 
 /**
- * An activated standby, or a voter that was swapped out. The latter has only its trigger `join` set, while an operator
- * sets all triggers or none.
+ * A learner that the leader may promote by itself can be a voter at any time, so clients list it, and it forwards their
+ * calls. A reader, and a learner that waits for an operator, refuse them as etcd's learners do.
  */
-export function isMadeByAutomation(learner: MemberRecord | undefined): boolean {
-  if (learner?.promotion !== 'auto') return false;
-  const { join, size } = learner.triggers;
-  return learner.origin === 'automation' || (join === false && size === undefined);
+export function forwardsAsLearner(learner: MemberRecord | undefined): boolean {
+  return learner !== undefined && !learner.reader && learner.promotion !== 'manual';
 }
 
 /** Whether nothing but `InitialRoot` has changed the users. Each change raises their revision by one, from 1. */
