@@ -7,10 +7,6 @@ import { runTests, setUpPrograms } from '../src/released-programs.js';
 const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
   // It reads sources.
   'packages/client/test/types.test.ts': ['the package exports the type of every response'],
-  // A joining learner that is in sync no longer blocks a removal; see the upgrade notes.
-  'packages/membership/test/command-refusals.test.ts': [
-    'a voter beside two that are joining is refused with the reason',
-  ],
 };
 
 it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 1_800_000 }, async () => {

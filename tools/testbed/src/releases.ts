@@ -1,6 +1,6 @@
 /** The released commits, from the history of this repository: their sources, and their servers. */
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -27,6 +27,7 @@ export const RELEASES: readonly Release[] = [
   { version: 5, commit: 'c6022d32' },
   { version: 5, commit: '8026985c' },
   { version: 5, commit: '8ff52d69' },
+  { version: 5, commit: 'de063485' },
 ];
 
 /** The release that introduced the version. */
@@ -78,8 +79,14 @@ export async function releasedPackage(release: Release, name: string): Promise<s
   const cwd = join(cacheFolder('releases'), release.commit);
   const built = join(cwd, `built-${name}`);
   if (!existsSync(built)) {
-    await run(PNPM, ['--filter-prod', `@understudy/${name}...`, 'run', 'bundle'], { cwd });
+    await run(PNPM, ['--filter-prod', `@understudy/${name}...`, 'run', codeScriptIn(cwd, name)], { cwd });
     await writeFile(built, '');
   }
   return pathToFileURL(join(cwd, 'packages', name, 'dist', 'index.js')).href;
+}
+
+/** The script that builds a package's code without its declarations. */
+function codeScriptIn(release: string, name: string): string {
+  const { scripts } = JSON.parse(readFileSync(join(release, 'packages', name, 'package.json'), 'utf8'));
+  return 'bundle' in scripts ? 'bundle' : 'build';
 }

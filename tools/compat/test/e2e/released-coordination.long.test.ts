@@ -22,6 +22,7 @@ const SUITES: Readonly<Record<string, { files: string; differences: readonly str
     ],
   },
   '8ff52d69': { files: WITH_PROCESSES, differences: [] },
+  de063485: { files: WITH_PROCESSES, differences: [] },
 };
 
 it.skipIf(lacksReleases()).for(RELEASES.filter(({ commit }) => commit in SUITES))(
