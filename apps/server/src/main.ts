@@ -18,6 +18,7 @@ import type { StopListener } from './process/stop-signals.js';
 import { reportEnd } from './report-end.js';
 import { RemovedError } from './running-server.js';
 import { startServer } from './start-server.js';
+import { isJournal, withPriority } from './telemetry/journal.js';
 import { writeLogFilesInBackground } from './telemetry/log-file.js';
 import { createLogger } from './telemetry/logger.js';
 import { readSourceMapsInBackground, withSourceLines } from './telemetry/source-lines.js';
@@ -103,7 +104,8 @@ export async function main(launcher: Launcher): Promise<number> {
     return await serve(launcher);
   } catch (error) {
     const text = error instanceof Error ? error.message : String(error);
-    process.stderr.write(`understudy: ${text}\n`);
+    const line = `understudy: ${text}\n`;
+    process.stderr.write(isJournal('stderr') ? withPriority('error', line) : line);
     if (!(error instanceof ConfigError) && error instanceof Error && process.env[TRACE_VARIABLE] !== undefined) {
       process.stderr.write(`${withSourceLines(error.stack ?? '')}\n`);
     }

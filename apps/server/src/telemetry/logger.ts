@@ -2,6 +2,7 @@
 import { ConfigError } from '@understudy/data-dir';
 import pino from 'pino';
 import type { LogLevel } from '../config/public-config.js';
+import { isJournal, withPriority } from './journal.js';
 import { LogOutput, openLogDestination, type WriteBytes } from './log-output.js';
 import { jsonLine, type LineFormat, prettyLines } from './log-text.js';
 import { withSourceLines } from './source-lines.js';
@@ -17,7 +18,8 @@ export function createLogger(
 ): Logger {
   const options = optionsOf(name, format);
   const streams = outputs.map((output) => {
-    const formatLine = format === 'json' ? jsonLine : prettyLines(hasColours(output));
+    const textOf = format === 'json' ? jsonLine : prettyLines(hasColours(output));
+    const formatLine = isJournal(output) ? (json: string) => withPriority(levelOf(json), textOf(json)) : textOf;
     const out = new LogOutput(destinationOf(output), noticeOf(options, formatLine));
     return { write: (json: string) => out.write(formatLine(json)) };
   });
@@ -35,6 +37,12 @@ function optionsOf(name: string, format: 'json' | 'pretty'): pino.LoggerOptions 
     ...{ base, errorKey: 'err', timestamp: () => `,"ts":"${new Date().toISOString()}"` },
     formatters: { level: (label) => ({ level: label }), log: withErrorText },
   };
+}
+
+/** The pretty format has pino's numbers. */
+function levelOf(json: string): string {
+  const { level } = JSON.parse(json) as { level: string | number };
+  return typeof level === 'string' ? level : (pino.levels.labels[level] ?? '');
 }
 
 function hasColours(output: string): boolean {
