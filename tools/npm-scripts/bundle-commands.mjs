@@ -2,7 +2,7 @@
 // both commands. The root is what a project gets that depends on this repository by its git URL, and what the tests run.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { dualLibrary, modules, page, script, scriptAlone, writeBundles } from './bundle/recipe.mjs';
+import { copies, dualLibrary, modules, page, script, scriptAlone, writeBundles } from './bundle/recipe.mjs';
 import { manifestOf } from './bundle/workspace-sources.mjs';
 import { ROOT } from './src/root.mjs';
 
@@ -21,12 +21,16 @@ const serverProgram = (launcher) => [modules(launcher, NATIVE), script({ server:
 /** The server looks for this folder beside its own code, and one folder up. */
 const consolePage = () => page('apps/console/src', 'console');
 
+/** `ctl service install` looks for this folder beside its own code. */
+const systemdFiles = () => copies('deploy/systemd', 'systemd');
+
 const PACKAGES = {
   async root() {
     await writeBundles(join(ROOT, 'dist'), [
       ...serverProgram({ understudy: 'apps/server/bin/understudy.js' }),
       modules({ understudyctl: 'apps/ctl/bin/understudyctl.js' }, NATIVE),
       consolePage(),
+      systemdFiles(),
     ]);
   },
   async server() {
@@ -39,7 +43,7 @@ const PACKAGES = {
   },
   async ctl() {
     const entries = { index: 'apps/ctl/src/index.ts', main: 'apps/ctl/src/main.ts' };
-    await writeBundles(join(ROOT, 'apps/ctl/dist'), [modules(entries, dependenciesOf('apps/ctl'))]);
+    await writeBundles(join(ROOT, 'apps/ctl/dist'), [modules(entries, dependenciesOf('apps/ctl')), systemdFiles()]);
   },
   async embedded() {
     const home = 'packages/embedded';

@@ -41,6 +41,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--no-check',
   '--no-dest-prefix',
   '--no-password',
+  '--no-start',
   '--once',
   '--physical',
   '--prefix',

@@ -25,6 +25,7 @@ import { addPreviews } from './commands/previews.js';
 import { addRecoverCommand } from './commands/recover.js';
 import { addRoleCommands } from './commands/role.js';
 import { addScrubCommand } from './commands/scrub.js';
+import { addServiceCommands } from './commands/service.js';
 import { addSnapshotCommands } from './commands/snapshot.js';
 import { addStatusCommand } from './commands/status.js';
 import { addTxnCommand } from './commands/txn.js';
@@ -61,6 +62,7 @@ export function buildProgram(context: RunContext): Command {
   addWatchCommand(program, context);
   addLeaseCommands(program, context);
   addInitCommand(program, context);
+  addServiceCommands(program, context);
   addStatusCommand(program, context);
   addEventsCommand(program, context);
   addMemberCommands(program, context);

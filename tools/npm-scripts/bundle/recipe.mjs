@@ -1,6 +1,6 @@
 // How the server, its console, ctl and `embedded` are bundled, for their packages and for the root alike.
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join, parse, relative } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT } from '../src/root.mjs';
 import { licenceNotices, NOTICES_FILE } from './licence-notices.mjs';
@@ -98,7 +98,17 @@ export async function page(sources, name) {
   return [result];
 }
 
-/** Replaces the code in `folder` by the results of `modules`, `script` and `page`, and the licences of what is in them. */
+/** The files of `sources` as they are, in the folder `name`. */
+export async function copies(sources, name) {
+  const files = readdirSync(join(ROOT, sources)).map((file) => parse(file));
+  const result = await compile([], {
+    entryPoints: files.map((file) => ({ in: `${sources}/${file.base}`, out: `${name}/${file.name}` })),
+    loader: Object.fromEntries(files.map(({ ext }) => [ext, 'copy'])),
+  });
+  return [result];
+}
+
+/** Replaces the code in `folder` by the results of the functions above, and the licences of what is in them. */
 export async function writeBundles(folder, bundles) {
   const results = (await Promise.all(bundles)).flat();
   const metafiles = results.map(({ metafile }) => metafile);

@@ -1,0 +1,60 @@
+// service install: runs this machine's server under systemd, from a copy of the cluster folder. It checks everything
+// before it changes anything. It never touches data, and never restarts a server.
+import type { Command } from 'commander';
+import { readClusterDir } from '../cluster-dir/read-cluster-dir.js';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { clusterDirOf } from '../global-flags.js';
+import { lineWriter } from '../io.js';
+import { visible } from '../output/visible-text.js';
+import type { RunContext } from '../run-context.js';
+import { backupDirectoryOf, prepareBackupDirectory } from '../service/backup-directory.js';
+import { folderFiles } from '../service/folder-files.js';
+import { Installer } from '../service/installer.js';
+import { obstacles } from '../service/obstacles.js';
+import { readService, startService, USER_COMMAND } from '../service/systemd.js';
+import { environmentOf, installUnit } from '../service/unit-files.js';
+import { commandGroup } from './command-group.js';
+
+interface InstallFlags {
+  zone?: string;
+  start: boolean;
+  dryRun?: boolean;
+}
+
+export function addServiceCommands(program: Command, { io }: RunContext): void {
+  const command = commandGroup(program, 'service', 'run the server under systemd')
+    .command('install')
+    .description('install --cluster-dir and the systemd unit on this machine, and start the server')
+    .option('--zone <name>', "this machine's rack or data center (default: as it is installed)")
+    .option('--no-start', 'neither start the service, nor enable it at boot')
+    .option('--dry-run', 'only print the steps')
+    .addHelpText('after', '\nExample:\n  sudo ctl --cluster-dir cluster service install --zone a\n');
+  command.action(async ({ zone, start, dryRun = false }: InstallFlags) => {
+    const source = clusterDirOf(command, io.env);
+    if (source === undefined) throw badArgs('service install needs --cluster-dir; sudo does not pass on variables');
+    if (!/^\S{0,100}$/.test(zone ?? '')) throw badArgs('--zone must have no space, and at most 100 characters');
+    const say = (text: string): void => lineWriter(io.stdout)(visible(text));
+    const warn = (text: string): void => lineWriter(io.stderr)(`Warning: ${visible(text)}`);
+    if (process.getuid?.() !== 0) {
+      if (!dryRun) throw new CtlError(ExitCode.error, 'service install needs root; use sudo, or add --dry-run');
+      warn('only root can read what is installed, so these checks and steps are those of a first installation');
+    }
+
+    const folder = await readClusterDir(source);
+    const files = await folderFiles(source, folder);
+    const service = readService();
+    const environment = environmentOf(service, zone);
+    const backups = await backupDirectoryOf(environment.variables['UNDERSTUDY_BACKUP_URL'] || folder.backupUrl);
+    const refusal = obstacles(service, environment.variables, folder).next().value;
+    if (refusal !== undefined && !dryRun) throw new CtlError(ExitCode.error, refusal);
+
+    const installer = new Installer({ say, warn }, dryRun);
+    if (service.user === undefined) installer.run(USER_COMMAND);
+    installer.copyFolder(files);
+    if (backups !== undefined) prepareBackupDirectory(installer, backups, folder.machines.length > 1);
+    installUnit(installer, service, environment.text, backups);
+    if (start) await startService(installer, service);
+    if (dryRun) say('This was a dry run. Nothing was changed.');
+    if (refusal !== undefined) throw new CtlError(ExitCode.error, refusal);
+  });
+}

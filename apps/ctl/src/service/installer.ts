@@ -1,0 +1,73 @@
+// The steps of `service install`. Each is printed, and left out in a dry run. A file is written only if it differs. It
+// is replaced atomically, and the former one is kept.
+import fs from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { CLUSTER_FILES } from '@understudy/data-dir/internal/cluster-dir';
+import { shellArgument } from '../output/join-environment.js';
+import { attempt, mustRun, ROOT, serviceUser } from './system.js';
+
+export const INSTALLED_FOLDER = '/etc/understudy/cluster';
+const REPLACED = '/etc/understudy/replaced';
+/** A running server reads these again by itself. */
+const RELOADED = [CLUSTER_FILES.caCert, CLUSTER_FILES.caKey].map((name) => join(INSTALLED_FOLDER, name));
+
+export class Installer {
+  /** A file has changed that the server reads only at its start. */
+  needsRestart = false;
+  readonly #keptIn = join(REPLACED, new Date().toISOString().replaceAll(':', ''));
+
+  constructor(
+    readonly output: Readonly<Record<'say' | 'warn', (text: string) => void>>,
+    readonly isDryRun: boolean,
+  ) {}
+
+  run(command: readonly string[]): void {
+    this.step(`Run ${command.map(shellArgument).join(' ')}`, () => mustRun(command));
+  }
+
+  step(text: string, work: () => void): void {
+    this.output.say(text);
+    if (!this.isDryRun) work();
+  }
+
+  /** `files` has paths within the folder. */
+  copyFolder(files: ReadonlyMap<string, Buffer>): void {
+    const user = serviceUser() ?? ROOT;
+    for (const [name, bytes] of files) {
+      this.write(join(INSTALLED_FOLDER, name), bytes, name.endsWith('.crt') ? 0o644 : 0o600, user);
+    }
+    if (this.isDryRun) return;
+    // The user must be able to enter each directory, also one that was made by hand under a strict umask.
+    fs.chmodSync(dirname(INSTALLED_FOLDER), 0o755);
+    mustRun(['install', '-d', '-m', '700', '-o', `${user.uid}`, '-g', `${user.gid}`, INSTALLED_FOLDER]);
+  }
+
+  /** Returns whether the file differed. */
+  write(path: string, bytes: Buffer, mode: number, owner = ROOT): boolean {
+    const former = attempt(() => ({ ...fs.statSync(path), bytes: fs.readFileSync(path) }));
+    const isSame = former?.bytes.equals(bytes) === true;
+    if (isSame && (owner === ROOT || (former.uid === owner.uid && (former.mode & 0o777) === mode))) return false;
+    this.needsRestart ||= !isSame && !RELOADED.includes(path);
+    const kept = join(
+      this.#keptIn,
+      path.startsWith(INSTALLED_FOLDER) ? path.slice(dirname(INSTALLED_FOLDER).length) : basename(path),
+    );
+    const text = isSame
+      ? `Set the owner and mode of ${path}`
+      : `Write ${path}${former ? `, and keep the former as ${kept}` : ''}`;
+    this.step(text, () => {
+      if (former && !isSame) {
+        fs.mkdirSync(dirname(kept), { recursive: true, mode: 0o700 });
+        fs.writeFileSync(kept, former.bytes, { mode: 0o600, flush: true });
+      }
+      if (!fs.existsSync(dirname(path))) mustRun(['install', '-d', dirname(path)]);
+      const unfinished = join(dirname(path), `.${basename(path)}.part`);
+      fs.rmSync(unfinished, { force: true });
+      fs.writeFileSync(unfinished, bytes, { flag: 'wx', mode: 0o600, flush: true });
+      fs.chownSync(unfinished, owner.uid, owner.gid);
+      fs.chmodSync(unfinished, mode);
+      fs.renameSync(unfinished, path);
+    });
+    return true;
+  }
+}
