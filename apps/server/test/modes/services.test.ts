@@ -152,7 +152,7 @@ describe('a member that cannot be reached', () => {
     const { clientUrl } = lone;
     // There is a server, and no member behind its port.
     await jsonCall(clientUrl, '/v3/cluster/member/add', { peerURLs: [clientUrl], isLearner: true });
-    const socket = new RpcSocket(clientUrl, { tls: undefined, connect: undefined }, {});
+    const socket = new RpcSocket(clientUrl, { tls: undefined, connect: undefined }, { maxFrameBytes: 2 ** 24 });
     onTestFinished(() => socket.close('the test has ended'));
     await waitUntil('the view says so', async () => {
       const { faults } = await socket.session.unary(LadderService.methods.memberView, {}, {});

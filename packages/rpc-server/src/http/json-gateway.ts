@@ -14,8 +14,8 @@ import {
 } from '@understudy/protocol';
 import { AbortableCall } from '../calls/abortable-call.js';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
-import { gatewayFailure } from './gateway-failure.js';
 import type { RpcTarget } from '../calls/service-table.js';
+import { gatewayFailure } from './gateway-failure.js';
 import { answer, answerInPieces, answerJson, answerText } from './http-answer.js';
 import { readBody } from './http-request.js';
 import { maxJsonBytes } from './json-bytes.js';

@@ -16,9 +16,9 @@ import {
 } from '@understudy/protocol';
 import { AnswerPieces } from '../calls/answer-pieces.js';
 import { startDeadline } from '../calls/deadline-timer.js';
-import { gatewayFailure } from './gateway-failure.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { Call, RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
+import { gatewayFailure } from './gateway-failure.js';
 import { answerJson, writePieces } from './http-answer.js';
 import { clientOf, readValues } from './http-request.js';
 import { jsonCall } from './json-call.js';
