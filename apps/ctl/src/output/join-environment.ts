@@ -71,8 +71,10 @@ function startCommand(
       ? []
       : ['--listen-client-urls', clientUrls.flatMap(listenedFor).join(), '--advertise-client-urls', clientUrls.join()]),
   ];
+  const install = `"sudo ctl --cluster-dir ${shellArgument(folder)} service install"`;
+  const variables = isFound && clientUrls.length === 0 ? '' : ', with the URLs below as variables of the service';
   return [
-    'Unless the machine already runs as a standby, copy the folder to it, and run there:',
+    `Unless the machine already runs as a standby, copy the folder to it, and run ${install} there${variables}. Without systemd, run:`,
     words.map(shellArgument).join(' '),
   ];
 }
