@@ -1,5 +1,6 @@
 // service install: runs this machine's server under systemd, from a copy of the cluster folder. It checks everything
 // before it changes anything. It never touches data, and never restarts a server.
+import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { readClusterDir } from '../cluster-dir/read-cluster-dir.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
@@ -10,7 +11,8 @@ import type { RunContext } from '../run-context.js';
 import { backupDirectoryOf, prepareBackupDirectory } from '../service/backup-directory.js';
 import { folderFiles } from '../service/folder-files.js';
 import { Installer } from '../service/installer.js';
-import { obstacles } from '../service/obstacles.js';
+import { dataDirOf, obstacles } from '../service/obstacles.js';
+import { userNamed } from '../service/system.js';
 import { readService, startService, USER_COMMAND } from '../service/systemd.js';
 import { environmentOf, installUnit } from '../service/unit-files.js';
 import { commandGroup } from './command-group.js';
@@ -47,11 +49,16 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
     const backups = await backupDirectoryOf(environment.variables['UNDERSTUDY_BACKUP_URL'] || folder.backupUrl);
     const refusal = obstacles(service, environment.variables, folder).next().value;
     if (refusal !== undefined && !dryRun) throw new CtlError(ExitCode.error, refusal);
+    const dataDir = dataDirOf(environment.variables);
+    if (folder.dataDir !== '' && resolve(folder.dataDir) !== dataDir) {
+      warn(`the service ignores data-dir in ${folder.file}, and uses ${dataDir}; to change that, see deploy/README.md`);
+    }
 
+    const { userName } = service;
     const installer = new Installer({ say, warn }, dryRun);
-    if (service.user === undefined) installer.run(USER_COMMAND);
-    installer.copyFolder(files);
-    if (backups !== undefined) prepareBackupDirectory(installer, backups, folder.machines.length > 1);
+    if (userNamed(userName) === undefined) installer.run(USER_COMMAND);
+    installer.copyFolder(files, userName);
+    if (backups !== undefined) prepareBackupDirectory(installer, backups, userName, folder.machines.length > 1);
     installUnit(installer, service, environment.text, backups);
     if (start) await startService(installer, service);
     if (dryRun) say('This was a dry run. Nothing was changed.');

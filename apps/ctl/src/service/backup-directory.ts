@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { fromFlag } from '../backups/archive-flags.js';
 import { shellArgument } from '../output/join-environment.js';
 import type { Installer } from './installer.js';
-import { attempt, isHiddenFromService, NAME, serviceUser, tryRun, UID } from './system.js';
+import { attempt, isHiddenFromService, tryRun, UID, userNamed } from './system.js';
 
 /** Undefined for S3, and without backups. @throws CtlError if the URL is invalid */
 export async function backupDirectoryOf(url: string): Promise<string | undefined> {
@@ -15,7 +15,12 @@ export async function backupDirectoryOf(url: string): Promise<string | undefined
   return url.startsWith('file:') ? resolve(fileURLToPath(url)) : undefined;
 }
 
-export function prepareBackupDirectory(installer: Installer, directory: string, mustBeShared: boolean): void {
+export function prepareBackupDirectory(
+  installer: Installer,
+  directory: string,
+  userName: string,
+  mustBeShared: boolean,
+): void {
   const { warn } = installer.output;
   if (isHiddenFromService(directory)) {
     warn(
@@ -23,20 +28,20 @@ export function prepareBackupDirectory(installer: Installer, directory: string, 
     );
     return;
   }
-  const user = serviceUser();
+  const user = userNamed(userName);
   const asUser = (...command: string[]): boolean => user !== undefined && tryRun(command, user).failure === undefined;
   if (!asUser('test', '-w', directory)) {
-    installer.step(`Make ${directory} writable for the user ${NAME}`, () => {
+    installer.step(`Make ${directory} writable for the user ${userName}`, () => {
       // On NFS with root_squash, the user may write where root may not.
       if (asUser('mkdir', '-p', '-m', '700', directory) && asUser('test', '-w', directory)) return;
       // Servers on other machines may still write these backups as their present owner.
       const isUnused =
         !existsSync(directory) || attempt(() => readdirSync(directory))?.every((name) => name === 'lost+found');
-      if (isUnused) tryRun(['install', '-d', '-m', '700', '-o', NAME, directory]);
+      if (isUnused) tryRun(['install', '-d', '-m', '700', '-o', userName, directory]);
       if (asUser('test', '-w', directory)) return;
       const word = shellArgument(directory);
       warn(
-        `backups will fail, since the user ${NAME} cannot write to ${directory}. Run "mkdir -p ${word} && chown -R ${user?.uid ?? UID} ${word}" as root, for NFS on the file server, and restart the service`,
+        `backups will fail, since the user ${userName} cannot write to ${directory}. Run "mkdir -p ${word} && chown -R ${user?.uid ?? UID} ${word}" as root, for NFS on the file server, and restart the service`,
       );
     });
   }

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { CLUSTER_FILES } from '@understudy/data-dir/internal/cluster-dir';
 import { shellArgument } from '../output/join-environment.js';
-import { attempt, mustRun, ROOT, serviceUser } from './system.js';
+import { attempt, mustRun, ROOT, userNamed } from './system.js';
 
 export const INSTALLED_FOLDER = '/etc/understudy/cluster';
 const REPLACED = '/etc/understudy/replaced';
@@ -31,15 +31,18 @@ export class Installer {
   }
 
   /** `files` has paths within the folder. */
-  copyFolder(files: ReadonlyMap<string, Buffer>): void {
-    const user = serviceUser() ?? ROOT;
+  copyFolder(files: ReadonlyMap<string, Buffer>, userName: string): void {
+    // A dry run has not created the user.
+    const user = userNamed(userName) ?? ROOT;
+    const [parent, folder] = [dirname(INSTALLED_FOLDER), INSTALLED_FOLDER].map((path) =>
+      attempt(() => fs.statSync(path)),
+    );
+    // It was made by hand, under a strict umask.
+    if (parent && (parent.mode & fs.constants.S_IXOTH) === 0) this.run(['chmod', 'a+x', dirname(INSTALLED_FOLDER)]);
+    if (folder?.uid !== user.uid) this.run(['install', '-d', '-m', '700', '-o', userName, INSTALLED_FOLDER]);
     for (const [name, bytes] of files) {
       this.write(join(INSTALLED_FOLDER, name), bytes, name.endsWith('.crt') ? 0o644 : 0o600, user);
     }
-    if (this.isDryRun) return;
-    // The user must be able to enter each directory, also one that was made by hand under a strict umask.
-    fs.chmodSync(dirname(INSTALLED_FOLDER), 0o755);
-    mustRun(['install', '-d', '-m', '700', '-o', `${user.uid}`, '-g', `${user.gid}`, INSTALLED_FOLDER]);
   }
 
   /** Returns whether the file differed. */
@@ -48,10 +51,7 @@ export class Installer {
     const isSame = former?.bytes.equals(bytes) === true;
     if (isSame && (owner === ROOT || (former.uid === owner.uid && (former.mode & 0o777) === mode))) return false;
     this.needsRestart ||= !isSame && !RELOADED.includes(path);
-    const kept = join(
-      this.#keptIn,
-      path.startsWith(INSTALLED_FOLDER) ? path.slice(dirname(INSTALLED_FOLDER).length) : basename(path),
-    );
+    const kept = join(this.#keptIn, path);
     const text = isSame
       ? `Set the owner and mode of ${path}`
       : `Write ${path}${former ? `, and keep the former as ${kept}` : ''}`;

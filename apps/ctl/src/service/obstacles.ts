@@ -5,23 +5,30 @@ import { machineName } from '@understudy/data-dir/internal/cluster-dir';
 import { shellArgument } from '../output/join-environment.js';
 import type { Folder } from './folder-files.js';
 import { INSTALLED_FOLDER } from './installer.js';
-import { attempt, isHiddenFromService, NAME, SYSTEM_PATH, tryRun, UID } from './system.js';
+import {
+  attempt,
+  isHiddenFromService,
+  isPeerPortOpen,
+  NAME,
+  SYSTEM_PATH,
+  tryRun,
+  UID,
+  type User,
+  userNamed,
+  type Variables,
+} from './system.js';
 import { type Service, USER_COMMAND } from './systemd.js';
 import { ENVIRONMENT_FILE } from './unit-files.js';
 
 /** The first that has all the directories and filters on which the unit depends. */
 const MIN_SYSTEMD = 239;
-/** A line of /proc/net/tcp for a socket that listens on port 2380. */
-const PEER_PORT_LISTENS = /:094C 0+:0000 0A /;
-const DATA_DIR = '/var/lib/understudy';
 const OTHER_SUPERVISOR = 'let another supervisor run "understudy --cluster-dir FOLDER"';
 const SYSTEM_WIDE = 'install Node for all users, and then the commands with "umask 022; sudo npm install --global"';
 
-type Variables = Readonly<NodeJS.Dict<string>>;
-
 /** `variables` are those that the server will have. */
 export function* obstacles(service: Service, variables: Variables, folder: Folder): Generator<string, undefined> {
-  const { version, user } = service;
+  const { version } = service;
+  const user = userNamed(service.userName);
   if (version === undefined) yield `systemd does not run this machine; ${OTHER_SUPERVISOR}`;
   else if (version < MIN_SYSTEMD)
     yield `systemd ${version} is too old, since the unit needs ${MIN_SYSTEMD}, and its watchdog 246; ${OTHER_SUPERVISOR}`;
@@ -33,23 +40,20 @@ export function* obstacles(service: Service, variables: Variables, folder: Folde
   if (owner) {
     yield `the user id ${UID} belongs to ${owner}. Choose an id that is free on all machines that share the backups, and first run on each: sudo ${USER_COMMAND.join(' ').replace(`${UID}`, 'ID')}`;
   }
+  if (!service.isStartCustomized) yield* unusablePrograms(variables['PATH'] ?? SYSTEM_PATH, user);
   if (service.isRunning) return;
-  yield* otherServer(variables, folder);
-  yield* dataElsewhere(variables['UNDERSTUDY_DATA_DIR'] || DATA_DIR, user?.uid ?? UID, folder);
-  yield* unusablePrograms(variables['PATH'] ?? SYSTEM_PATH, service);
-}
-
-function* otherServer(variables: Variables, { setting }: Folder): Generator<string> {
   const urls =
     variables['UNDERSTUDY_LISTEN_PEER_URLS'] ||
     variables['UNDERSTUDY_INITIAL_ADVERTISE_PEER_URLS'] ||
-    setting('listen-peer-urls');
-  if (urls && !urls.includes(':2380')) return;
-  if (
-    ['tcp', 'tcp6'].some((table) => attempt(() => PEER_PORT_LISTENS.test(readFileSync(`/proc/net/${table}`, 'utf8'))))
-  ) {
+    folder.setting('listen-peer-urls');
+  if ((urls === '' || urls.includes(':2380')) && isPeerPortOpen()) {
     yield 'a server already listens on port 2380, and it is not the service. Stop it, and run this again in the directory in which it was started; "sudo ss -ltnp sport 2380" shows its process';
   }
+  yield* dataElsewhere(dataDirOf(variables), user?.uid ?? UID, folder);
+}
+
+export function dataDirOf(variables: Variables): string {
+  return resolve('/', variables['UNDERSTUDY_DATA_DIR'] || '/var/lib/understudy');
 }
 
 /** The service would start empty, although this machine has data. */
@@ -66,12 +70,11 @@ function* dataElsewhere(dataDir: string, uid: number, folder: Folder): Generator
   const found = (folder.dataDir ? [resolve(folder.dataDir), ...nearby] : nearby).find(hasData);
   if (found === undefined || hasData(dataDir)) return;
   const [from, to] = [found, dataDir].map(shellArgument);
-  // systemd gives only the default directory to the user.
-  const chown = dataDir === DATA_DIR ? '' : ` && sudo chown -R ${uid} ${to}`;
-  yield `${found} has a server's data, but the service would start without it. To keep the data, run "sudo mv -T ${from} ${to}${chown}". Otherwise rename that directory`;
+  // The service's directory may be a mounted volume, which a rename cannot replace.
+  yield `${found} has a server's data, but the service would start without it. To keep the data, run "sudo cp -aT ${from} ${to} && sudo chown -R ${uid} ${to} && sudo mv ${from} ${from}.old". Otherwise rename that directory`;
 }
 
-function* unusablePrograms(path: string, { user }: Service): Generator<string> {
+function* unusablePrograms(path: string, user: User | undefined): Generator<string> {
   for (const program of ['node', NAME]) {
     const file = path
       .split(':')

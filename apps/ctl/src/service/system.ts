@@ -1,11 +1,14 @@
-// The programs and users of this machine, for `service install`.
+// The programs, users and ports of this machine, for `service install`.
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { CtlError, ExitCode } from '../exit-code.js';
 
 export interface User {
   readonly uid: number;
   readonly gid: number;
 }
+
+export type Variables = Readonly<NodeJS.Dict<string>>;
 
 export const ROOT: User = { uid: 0, gid: 0 };
 /** The name of the unit, of its user, and of the server's command. */
@@ -31,9 +34,21 @@ export function mustRun(command: readonly string[]): void {
   if (failure !== undefined) throw new CtlError(ExitCode.error, `${command.join(' ')} failed: ${failure}`);
 }
 
-export function serviceUser(): User | undefined {
-  const [, , uid, gid] = tryRun(['getent', 'passwd', NAME]).output.split(':');
+export function userNamed(name: string): User | undefined {
+  const [, , uid, gid] = tryRun(['getent', 'passwd', name]).output.split(':');
   return uid === undefined ? undefined : { uid: Number(uid), gid: Number(gid) };
+}
+
+export function isPeerPortOpen(): boolean {
+  // Port 2380, no remote address, and the state LISTEN.
+  const listens = (table: string): boolean => /:094C 0+:0000 0A /.test(readFileSync(`/proc/net/${table}`, 'utf8'));
+  return ['tcp', 'tcp6'].some((table) => attempt(() => listens(table)));
+}
+
+/** The lines `NAME=value` of a text, without quotes around the values. The last one for a name counts. */
+export function assignmentsIn(text: string): Variables {
+  const lines = text.matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2[ \t]*$/gm);
+  return Object.fromEntries([...lines].map(([, name, , value]) => [name, value]));
 }
 
 /** Undefined if what is read is missing or damaged. */

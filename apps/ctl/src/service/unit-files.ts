@@ -1,10 +1,9 @@
 // The unit and its environment file from deploy/systemd, and a drop-in for what differs on this machine.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseEnv } from 'node:util';
 import { readSecretFile } from '@understudy/text-files';
 import type { Installer } from './installer.js';
-import { attempt } from './system.js';
+import { assignmentsIn, attempt, type Variables } from './system.js';
 import type { Service } from './systemd.js';
 
 export const ENVIRONMENT_FILE = '/etc/understudy/understudy.env';
@@ -19,15 +18,15 @@ const MAX_BYTES = 1024 * 1024;
 /** The text for the environment file, which keeps the operator's lines, and the variables that the server then has. */
 export function environmentOf(service: Service, zone: string | undefined) {
   let text = textOf(ENVIRONMENT_FILE) ?? shipped('understudy.env');
-  const has = (name: string): string | undefined => (parseEnv(text) as NodeJS.Dict<string>)[name];
+  const { UNDERSTUDY_CLUSTER_DIR: folder, UNDERSTUDY_ZONE: installedZone = '' } = assignmentsIn(text);
   // The operator has prepared the file, as for S3. The last assignment of a variable counts.
-  if (!service.isLoaded && has('UNDERSTUDY_CLUSTER_DIR') === undefined) text = `${shipped('understudy.env')}\n${text}`;
-  if (zone !== undefined && zone !== has('UNDERSTUDY_ZONE')) {
+  if (!service.isLoaded && folder === undefined) text = `${shipped('understudy.env')}\n${text}`;
+  if (zone !== undefined && zone !== installedZone) {
     const line = `UNDERSTUDY_ZONE=${zone.replace(/["'\\#]/g, '\\$&')}`;
     const place = [/^[ \t]*UNDERSTUDY_ZONE[ \t]*=.*/gm, /^#UNDERSTUDY_ZONE=.*/m].find((one) => text.search(one) >= 0);
     text = place ? text.replace(place, () => line) : `${text.trimEnd()}\n${line}\n`;
   }
-  const variables: NodeJS.Dict<string> = { ...service.variables, ...parseEnv(text) };
+  const variables: Variables = { ...service.variables, ...assignmentsIn(text) };
   return { text, variables };
 }
 

@@ -2,7 +2,7 @@
 // clone without any build.
 import { type ExecFileOptions, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -104,6 +104,8 @@ describe('the repository as a dependency from a git URL', { timeout: 2 * INSTALL
       'dist',
       'package.json',
     ]);
+    const unit = (root: string): Promise<string> => readFile(join(root, 'systemd/understudy.service'), 'utf8');
+    expect(await unit(join(project, 'node_modules/understudy/dist'))).toBe(await unit(join(ROOT, 'deploy')));
     const command = (name: string): string => join(project, 'node_modules', '.bin', name);
     await addLearner(command('understudy'), command('understudyctl'));
   });
