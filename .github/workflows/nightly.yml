@@ -65,6 +65,7 @@ jobs:
           - etcd-tests
           - robustness
           - clients
+          - programs
           - operations
     env:
       PART: ${{ matrix.part }}
@@ -91,7 +92,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes nginx-light
       - if: matrix.part == 'console'
         run: bash .ci/install-chromium
-      - if: startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "migrations"]'), matrix.part)
+      - if: startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "migrations", "programs"]'), matrix.part)
         run: |
           folder=$(.ci/as-root tools/compat/install-programs.sh)
           echo "$folder" >> "$GITHUB_PATH"

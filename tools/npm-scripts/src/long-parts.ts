@@ -64,6 +64,10 @@ const PARTS = {
   'etcd-tests': { about: "etcd's own end-to-end tests", paths: /^tools\/compat\/.*\/etcd-tests\./ },
   robustness: { about: "etcd's robustness checks", paths: /^tools\/compat\/.*\/robustness\./ },
   clients: { about: 'clients in Go, Java, Rust and Python', paths: /^tools\/compat\/.*\/clients\./ },
+  programs: {
+    about: 'Patroni, a Go program and kube-apiserver while every machine is replaced',
+    paths: /^tools\/compat\/test\/e2e\/programs\./,
+  },
   operations: { about: 'bootstrap, upgrades, the tour, and everything else', paths: /^/ },
 } as const satisfies Record<string, Part>;
 

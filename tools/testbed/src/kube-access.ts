@@ -8,12 +8,13 @@ import { KubeApi } from './kube-api.js';
 export class KubeAccess {
   readonly api: KubeApi;
   readonly caFile: string;
+  /** The administrator's. */
+  readonly token = randomUUID();
   readonly certificate: KeyPair;
   /** Make kube-apiserver listen at the first address, with these files. */
   readonly serverFlags: readonly string[];
   readonly #directory: string;
   readonly #url: string;
-  readonly #token = randomUUID();
 
   /** The certificate is valid for all `addresses`. */
   constructor(directory: string, addresses: readonly [string, ...string[]], port: number) {
@@ -23,10 +24,10 @@ export class KubeAccess {
     this.caFile = ca.caFile;
     const extensions = [`subjectAltName=${addresses.map((address) => `IP:${address}`)}`];
     this.certificate = ca.sign('kubernetes', 'kubernetes', { extensions });
-    this.api = new KubeApi(this.#url, this.#token, readFileSync(this.caFile));
+    this.api = new KubeApi(this.#url, this.token, readFileSync(this.caFile));
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     const key = this.#write('accounts.key', privateKey.export({ type: 'sec1', format: 'pem' }));
-    const tokens = this.#write('tokens.csv', `${this.#token},admin,1,system:masters\n`);
+    const tokens = this.#write('tokens.csv', `${this.token},admin,1,system:masters\n`);
     this.serverFlags = [
       ...[`--bind-address=${addresses[0]}`, `--secure-port=${port}`],
       ...[`--tls-cert-file=${this.certificate.certFile}`, `--tls-private-key-file=${this.certificate.keyFile}`],
@@ -42,7 +43,7 @@ export class KubeAccess {
       ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'lab' },
       contexts: [{ name: 'lab', context: { cluster: 'lab', user: 'admin', namespace } }],
       clusters: [{ name: 'lab', cluster: { server: this.#url, 'certificate-authority': this.caFile } }],
-      users: [{ name: 'admin', user: { token: this.#token } }],
+      users: [{ name: 'admin', user: { token: this.token } }],
     };
     return this.#write(`${namespace}.kubeconfig`, JSON.stringify(config));
   }
