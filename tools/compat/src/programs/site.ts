@@ -112,7 +112,7 @@ export class Site {
 
   /** Runs a program to its end on machine `n`, and resolves with its output. Machine 0 is the switch. */
   run(n: number, command: CommandLine): Promise<string> {
-    return run(['nsenter', ...this.#machines.on(n), ...command], this.directory);
+    return run(['nsenter', ...this.#entering(n), ...command], this.directory);
   }
 
   /** Starts a program on machine `n`. It ends with the site. */
@@ -120,8 +120,8 @@ export class Site {
     const log = join(this.directory, `${name}.log`);
     const output = openSync(log, 'a');
     const env = { ...process.env, UNDERSTUDY_TIER: undefined };
-    const args = [...this.#machines.on(n), ...command];
-    const child = spawn('nsenter', args, { cwd: this.directory, env, stdio: ['ignore', output, output] });
+    const args = [...this.#entering(n), ...command];
+    const child = spawn('nsenter', args, { env, stdio: ['ignore', output, output] });
     closeSync(output);
     const running = new Running(child, () => readFileSync(log, 'utf8'));
     this.#started.push(running);
@@ -131,5 +131,9 @@ export class Site {
   async close(): Promise<void> {
     await Promise.all(this.#started.map((running) => running.end('SIGKILL')));
     this.#machines.close();
+  }
+
+  #entering(n: number): string[] {
+    return [...this.#machines.on(n), `--wdns=${this.directory}`];
   }
 }
