@@ -15,7 +15,7 @@ export class Trial {
 
   /** Resolves when each of the new programs works or has failed. */
   admit(programs: readonly Program[]): Promise<void> {
-    return this.step(`the start of ${programs.map(({ name }) => name).join(', ')}`, async () => {
+    return this.step(`the start of ${programs.length} programs`, async () => {
       for (const program of programs) this.#working.add(program);
     });
   }
@@ -26,7 +26,7 @@ export class Trial {
     await take();
     await this.#ask(async (program) => {
       const hasWorked = program.mark();
-      await waitUntil('it works', () => hasWorked() || program.faults().length > 0, WORK_MS, POLL_MS);
+      await waitUntil('it does its work', () => hasWorked() || program.faults().length > 0, WORK_MS, POLL_MS);
     });
   }
 
