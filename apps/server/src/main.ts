@@ -7,6 +7,7 @@
 import { ConfigError } from '@understudy/data-dir';
 import { refuseRunningRestore } from '@understudy/data-dir/internal';
 import { refuseForgottenFolder } from './bootstrap/cluster-dir-checks.js';
+import { refuseNestedData } from './bootstrap/nested-data.js';
 import { type ParsedCommandLine, parseOwnCommandLine } from './config/command-line.js';
 import { resolveFlags } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
@@ -47,6 +48,7 @@ async function run(
   await refuseForgottenData(parsed.etcdVariables, config);
   await refuseForgottenFolder(config);
   await refuseRunningRestore(config.dataDir);
+  await refuseNestedData(config.dataDir);
   const logger = createLogger(config.name, config.logLevel, config.logFormat, config.logOutputs);
   if (parsed.unknownVariables.length > 0) {
     logger.warn({ variables: parsed.unknownVariables }, 'unrecognized environment variables');

@@ -62,6 +62,8 @@ const MEANINGS: Record<Code, string> = {
   'refuses-clients':
     'The voters require client certificates, and a standby has a port that verifies none. Callers [get nothing](security.md#standbys) there.',
   'same-name': 'Machines that run from a cluster folder have the same host name, so commands cannot tell them apart.',
+  'machines-outdated':
+    'The voters have moved away from the `machines` of the cluster folder. The remedy has [the line to write](bootstrap.md#an-outdated-list-of-machines).',
   'local-port': 'A machine of a cluster with TLS has a [plain port for local apps](security.md#standbys).',
   'certificate-expiring': 'A certificate or its CA is [close to its expiry](security.md#expiry).',
   'certificate-expired':

@@ -10,6 +10,7 @@ import {
 import { fetchAnswer, hostOf, MEMBERS_PATH } from '@understudy/cluster/internal/peers';
 import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import { ConfigError } from '@understudy/data-dir';
+import { TOKEN_FILE } from '@understudy/data-dir/internal';
 import { type Disk, systemDisk } from '@understudy/store';
 import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';
@@ -17,17 +18,16 @@ import type { PeerPort } from '../peers/peer-port.js';
 import type { Logger } from '../telemetry/logger.js';
 import { otherUrls } from './sources/flags.js';
 
-/** The file of the data directory with the token of the folder that it was started with. */
-const TOKEN_FILE = 'cluster-dir-token';
 const NAME_HEADER = 'understudy-name';
 const ASK_TIMEOUT_MS = 2000;
 const EXPLAIN_EVERY_MS = 5000;
 const OTHER_CA = /^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED/;
+const OUT_OF_DATE = /^CERT_(NOT_YET_VALID|HAS_EXPIRED)$/;
 /** A peer port closes the connection of a caller whose certificate it does not trust. */
 const CLOSED = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT)/;
 
 type Answer = { readonly url: string } & (
-  | { readonly kind: 'unreachable' | 'other-ca' | 'closed' }
+  | { readonly kind: 'unreachable' | 'other-ca' | 'out-of-date' | 'closed' }
   | { readonly kind: 'answered'; readonly name: unknown; readonly memberUrls: readonly string[] }
 );
 
@@ -90,8 +90,14 @@ export async function admitToClusterDir(config: Config, port: PeerPort, disk: Di
 /** Until `done` resolves, logs each reason in the folder for which the machine finds no cluster. */
 export function explainWaiting(config: Config, port: PeerPort, logger: Logger, done: Promise<unknown>): void {
   let last = '';
+  let rounds = 0;
   const timer = setInterval(async () => {
-    const text = whyWaiting(config, await ask(otherUrls(config), port));
+    const answers = await ask(otherUrls(config), port);
+    rounds += 1;
+    // Machines that all answer need some seconds to bootstrap. If that takes longer, the listed ones say why.
+    const isBootstrapping = answers.every(({ kind }) => kind === 'answered');
+    if (isBootstrapping && (rounds === 1 || config.initialCluster.length > 0)) return;
+    const text = whyWaiting(config, answers);
     if (text !== '' && text !== last) logger.warn({ code: 'cluster-dir' }, text);
     last = text;
   }, EXPLAIN_EVERY_MS);
@@ -102,9 +108,13 @@ function whyWaiting({ clusterDir, initialCluster, advertisePeerUrls }: Config, a
   const foreign = answers.filter(({ kind }) => kind === 'other-ca');
   if (foreign.length > 0) return describeOtherCa(foreign);
   if (answers.length === 0 || answers.some((one) => one.kind === 'answered' && one.memberUrls.length > 0)) return '';
+  const outOfDate = answers.filter(({ kind }) => kind === 'out-of-date');
+  if (outOfDate.length > 0) {
+    return `by this machine's clock, the certificate of ${hostsOf(outOfDate)} has expired or is not valid yet; correct the clock here or there`;
+  }
   const closed = answers.filter(({ kind }) => kind === 'closed');
   if (closed.length > 0) {
-    return `the connections to ${hostsOf(closed)} are closed without an answer. If the CA has been replaced, copy the current folder to this machine`;
+    return `the connections to ${hostsOf(closed)} are closed without an answer. Check that the machines' clocks agree. If the CA has been replaced, copy the current folder to this machine`;
   }
   const place = initialCluster.length > 0 ? '' : `, and this machine (${advertisePeerUrls.map(hostOf)}) is not listed`;
   return `no member of a cluster answers at ${hostsOf(answers)}${place}. Start all listed machines. If they have been replaced or have other addresses, correct "machines" in ${clusterDir?.file}, and restart this one`;
@@ -134,6 +144,7 @@ function ask(urls: readonly string[], { dial }: PeerPort): Promise<Answer[]> {
     } catch (error) {
       const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
       if (OTHER_CA.test(code)) return { url, kind: 'other-ca' };
+      if (OUT_OF_DATE.test(code)) return { url, kind: 'out-of-date' };
       return { url, kind: CLOSED.test(code) ? 'closed' : 'unreachable' };
     }
   };

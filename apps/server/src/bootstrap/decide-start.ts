@@ -8,12 +8,12 @@ import type { Config } from '../config/config.js';
 import type { Logger } from '../telemetry/logger.js';
 import { decide } from './decide.js';
 import type { DecisionOptions } from './decision.js';
-import { createProbe, type Probe } from './probe.js';
+import { createProbe, type Probe, type ProbeDeps } from './probe.js';
 import { markWiped, WipedError } from './wiped-mark.js';
 
 const RETRY_MS = 1000;
 
-export interface StartDeps {
+export interface StartDeps extends Pick<ProbeDeps, 'guard'> {
   readonly disk: Disk;
   readonly dial: Dial;
   readonly logger: Logger;
@@ -27,12 +27,12 @@ export interface RetryDeps {
 
 /** For a directory without a log. Throws the errors of the disk. */
 export async function decideStart(
-  { disk, dial, logger }: StartDeps,
+  { disk, dial, logger, guard }: StartDeps,
   config: Config,
   state: DiskState,
 ): Promise<Decision> {
   const retry: RetryDeps = { onWait: (text) => logger.info(text), pause: () => setTimeout(RETRY_MS) };
-  const probe = createProbe({ dial, statefulSet: null }, state, config);
+  const probe = createProbe({ dial, statefulSet: null, guard }, state, config);
   const decision = await askUntilDecided(retry, probe, state, config);
   if (decision.kind === 'refuse' && decision.error instanceof WipedError)
     await markWiped(config.dataDir, decision.error.seat, disk);

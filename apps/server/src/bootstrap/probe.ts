@@ -5,6 +5,7 @@ import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import type { Answers } from './decision.js';
+import type { ListGuard } from './list-guard.js';
 import { DnsSource, dnsSourceDeps } from './sources/dns.js';
 import { methodOf, otherUrls } from './sources/flags.js';
 import { askPods } from './sources/stateful-set.js';
@@ -13,9 +14,11 @@ export interface ProbeDeps {
   readonly dial: Dial;
   /** The pod's StatefulSet. Without it, pod 0 does not learn the scale, and so cannot bootstrap. */
   readonly statefulSet: StatefulSet | null;
+  /** Only a machine with a cluster folder has one. */
+  readonly guard?: ListGuard | undefined;
 }
 
-/** Asks the other machines once. Never rejects. */
+/** Asks the other machines once. Rejects only as `ListGuard.probe` does. */
 export type Probe = () => Promise<Answers>;
 
 export function createProbe(deps: ProbeDeps, disk: DiskState, config: Config): Probe {
@@ -24,8 +27,10 @@ export function createProbe(deps: ProbeDeps, disk: DiskState, config: Config): P
   switch (method.kind) {
     case 'flags':
       return () => probeMachines(otherUrls(config), dial);
-    case 'list':
-      return async () => answersOf(await survey(otherUrls(config), dial));
+    case 'list': {
+      const askList: Probe = async () => answersOf(await survey(otherUrls(config), dial));
+      return () => deps.guard?.probe(askList, (urls) => probeMachines(urls, dial)) ?? askList();
+    }
     case 'dns': {
       const source = new DnsSource(dnsSourceDeps(dial), config);
       return async () => answersOf(await source.askAll());

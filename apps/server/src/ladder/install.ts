@@ -15,6 +15,7 @@ import { memberAnswer, type Ports } from './inspection/answers.js';
 import { Inspector } from './inspection/inspector.js';
 import { asker } from './inspection/questions.js';
 import { type Ladder, ladderOf } from './ladder.js';
+import { callListedMachines } from './listed-machines.js';
 import { type OpenRegistrar, openRegistrar } from './standby-registration.js';
 
 export interface LadderContext {
@@ -52,10 +53,11 @@ export function automationDeps(
 }
 
 export function startLadder(
-  { member, tasks }: FeatureContext,
+  context: FeatureContext & Ports,
   { automation, registrar }: MemberMode<FeatureContext['opened'], Inspector>,
 ): LadderContext {
-  const ladder = ladderOf(member, automation);
+  const { member, tasks } = context;
+  const ladder = { ...ladderOf(member, automation), listed: callListedMachines(context, registrar) };
   const standbys = tasks.add(openRegistrar(member, registrar));
   tasks.add(ladder.version);
   member.state.on('members', () => ladder.version.check());

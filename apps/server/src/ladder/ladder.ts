@@ -4,12 +4,15 @@ import type { Automation } from '@understudy/cluster/internal/ladder';
 import type { Call } from '@understudy/rpc-server';
 import type { Member } from '../member/member.js';
 import type { Inspector } from './inspection/inspector.js';
+import type { ListedMachines } from './listed-machines.js';
 import { RolloutAnswers } from './rollout-answers.js';
 import { VersionRaiser } from './version-raiser.js';
 
 export interface Ladder extends Automation<Call, Inspector> {
   readonly rollout: RolloutAnswers;
   readonly version: VersionRaiser;
+  /** Missing without `--cluster-dir`. */
+  readonly listed?: ListedMachines | undefined;
 }
 
 export function ladderOf(member: Member, automation: Automation<Call, Inspector>): Ladder {

@@ -4,6 +4,7 @@ import type { MachineHost } from '@understudy/cluster/internal/machine';
 import { MachineSecurity } from '@understudy/protocol';
 import { decide } from '../bootstrap/decide.js';
 import { decideStart, withNonce } from '../bootstrap/decide-start.js';
+import { guardList } from '../bootstrap/list-guard.js';
 import { createProbe } from '../bootstrap/probe.js';
 import { ADVICE } from '../config/advice.js';
 import type { Config } from '../config/config.js';
@@ -35,6 +36,7 @@ export function serverHost(deps: HostDeps): ServerHost {
   const { logger, environment, peerPort, clientPort, attachments, config } = deps;
   const { disk } = environment;
   const statefulSet = attachments.find((each) => each.replicas)?.replicas ?? null;
+  const guard = guardList(config(), peerPort, disk);
   return {
     logger,
     disk,
@@ -45,9 +47,9 @@ export function serverHost(deps: HostDeps): ServerHost {
     },
     options: () => identityOptions(config()),
     newDecider: (found, isWaiting) => {
-      if (!isWaiting) return () => decideStart({ disk, logger, dial: peerPort.dial }, config(), found);
+      if (!isWaiting) return () => decideStart({ disk, logger, dial: peerPort.dial, guard }, config(), found);
       const options = withNonce(config());
-      const probe = createProbe({ dial: peerPort.dial, statefulSet }, found, options);
+      const probe = createProbe({ dial: peerPort.dial, statefulSet, guard }, found, options);
       return async () => decide(found, await probe(), options);
     },
     probeIntervalMs: statefulSet === null ? INTERVAL_MS : POD_INTERVAL_MS,

@@ -4,7 +4,7 @@
  * remembers.
  */
 
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, Server, ServerResponse } from 'node:http';
 import { MEMBERS_PATH, type PeerEndpoint } from '@understudy/cluster/internal/peers';
 import { parseId } from '@understudy/cluster/internal/tables';
 import { type InspectRequest, InspectResponse, toJson } from '@understudy/protocol';
@@ -35,7 +35,10 @@ interface RolloutCaller {
 }
 
 /** Hears of each GET /members, with the caller's peer URL if it gave one. Returns headers for the answer. */
-export type MembersListener = (caller: string | undefined) => Readonly<Record<string, string>>;
+export type MembersListener = (
+  caller: string | undefined,
+  headers: IncomingHttpHeaders,
+) => Readonly<Record<string, string>>;
 
 export interface PeerPortDeps {
   readonly endpoint: PeerEndpoint;
@@ -66,7 +69,7 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
   const { endpoint } = deps;
   const callerUrl = endpoint.greet(request, response);
   for (const listener of path === MEMBERS_PATH ? deps.membersListeners : []) {
-    for (const [name, value] of Object.entries(listener(callerUrl))) response.setHeader(name, value);
+    for (const [name, value] of Object.entries(listener(callerUrl, request.headers))) response.setHeader(name, value);
   }
   const query = new URLSearchParams(request.url?.split('?', 2)[1]);
   const ids = (name: string): number[] => query.getAll(name).map((id) => parseId(id) || 0);

@@ -330,6 +330,23 @@ describe('with --bootstrap-expect or SRV records,', () => {
     ]);
   });
 
+  describe('a machine that objects to a bootstrap', () => {
+    const objection: Wait = { kind: 'wait', reason: 'it is called', topic: 'called' };
+    const { view } = decideIn({ ...asB, objection }, [empty('a'), empty('c')]) as Wait;
+    table(usual, [
+      ['waits although all machines are empty', [empty('b'), empty('c')], waits(/it is called/), { objection }],
+      ['waits although it is the only one', [], waits(/it is called/), { config: list('a', 1), objection }],
+      ['still follows a member', [member('b', OTHER), empty('c')], standsBy(OTHER), { objection }],
+      ['still follows a standby', [remembers('b', OTHER), empty('c')], standsBy(OTHER), { objection }],
+      ['holds the machine that would bootstrap', [empty('b', { view }), empty('c')], waits(/do not agree.*b.test/)],
+    ]);
+
+    it('announces other initial members, which is what earlier releases compare', () => {
+      expect(view).toMatch(/^[0-9a-f]{16}$/);
+      expect(decideIn(asB, [empty('a'), empty('c')])).not.toMatchObject({ view });
+    });
+  });
+
   describe('a bootstrap by an earlier release, with ids from the flags,', () => {
     const joined = { kind: 'bootstrap', clusterId: FROM_FLAGS.clusterId, bootstrap: { length: 3 } };
     table(usual, [

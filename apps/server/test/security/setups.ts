@@ -121,7 +121,7 @@ export async function writeCredentials(folder: string, host: string): Promise<vo
   write('other-token.key', OTHER_TOKEN_KEY);
   for (const flags of [[], ['--kubernetes']]) {
     const made = join(folder, `folder${flags}`);
-    await ctl('init', made, '--machines=127.0.0.1', ...flags);
+    await ctl('init', made, `--machines=${host}`, ...flags);
     // The callers have these credentials.
     for (const name of ['ca.crt', 'ca.key', 'root.password']) cpSync(join(folder, name), join(made, name));
     cpSync(made, `${made}-edited`, { recursive: true });

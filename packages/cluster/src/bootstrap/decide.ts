@@ -14,7 +14,14 @@ import {
   type ProbeResult,
 } from './decision.js';
 import { followMemory, followReports } from './existing-cluster.js';
-import { bootstrapByList, listDigest, waitForList, waitForSameList } from './new-cluster.js';
+import {
+  bootstrapByList,
+  listDigest,
+  NO_LIST,
+  waitForList,
+  waitForObjections,
+  waitForSameList,
+} from './new-cluster.js';
 import { refuseOtherSecret } from './other-secret.js';
 
 /**
@@ -33,13 +40,14 @@ export function decideRole(
   const proposed = byMethod(disk);
   const decision = (answers && refuseOtherSecret(proposed, standby?.registration ?? '', answers, options)) ?? proposed;
   const announcesList = decision.kind === 'wait' && options.listDigests !== 'unused';
-  return announcesList ? { view: listDigest(options.initialUrls), ...decision } : decision;
+  if (!announcesList) return decision;
+  return { view: answers?.objection ? NO_LIST : listDigest(options.initialUrls), ...decision };
 }
 
 /** For one of the initial members of a list. `registration` is what it has told the others; empty if nothing yet. */
 export function decideByList(
   registration: string,
-  { machines, reports }: ProbeResult,
+  { machines, reports, objection }: ProbeResult,
   options: BootstrapOptions,
 ): Decision {
   const reported = followReports(registration, reports, options);
@@ -48,7 +56,8 @@ export function decideByList(
   if (remembered !== null) return remembered;
   const unanswered = waitForList(machines, options);
   if (reported !== null) return unanswered ?? reported;
-  return waitForSameList(machines, options) ?? unanswered ?? bootstrapByList(machines, options);
+  const disagreement = objection ?? waitForObjections(machines) ?? waitForSameList(machines, options);
+  return disagreement ?? unanswered ?? bootstrapByList(machines, options);
 }
 
 /** A cluster with fixed ids is bootstrapped without waiting, and so perhaps for the second time. */

@@ -27,6 +27,8 @@ export interface ProbeResult {
   readonly referred?: readonly Answer[];
   /** The reports of the members among both. */
   readonly reports: readonly ClusterReport[];
+  /** Why this machine does not agree to the bootstrap of its list now. It still joins a cluster that answers. */
+  readonly objection?: Wait | undefined;
 }
 
 export interface BootstrapOptions {
@@ -100,6 +102,8 @@ export interface Wait {
   readonly topic: string;
   /** The digest of the machines that this one sees. It replaces the one that the others were told before. */
   readonly view?: string;
+  /** Waiting alone will not end it, so the reason is logged at once, as a warning. */
+  readonly needsOperator?: boolean;
 }
 
 /** Fail the start. */

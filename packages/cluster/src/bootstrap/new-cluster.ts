@@ -45,6 +45,16 @@ export function listDigest(initialUrls: readonly string[]): string {
   return createHash('sha256').update(initialUrls.toSorted().join()).digest('hex').slice(0, 16);
 }
 
+/** What a machine with an objection announces. It differs from every list, so earlier releases wait for it too. */
+export const NO_LIST = listDigest([]);
+
+/** Null unless another machine has an objection: see `ProbeResult.objection`. */
+export function waitForObjections(machines: readonly Answer[]): Wait | null {
+  const urls = machines.filter((answer) => answer.kind === 'none' && answer.view === NO_LIST).map(({ url }) => url);
+  if (urls.length === 0) return null;
+  return waitFor(`these machines do not agree to a bootstrap yet, and their logs say why: ${urls.join(', ')}`);
+}
+
 /** The waiting initial member with the lowest URL bootstraps: the lists of the machines may have different orders. */
 export function bootstrapByList(machines: readonly Answer[], options: BootstrapOptions): MemberPlan | Wait {
   const { peerUrls: ownUrls, initialUrls, nonce } = options;

@@ -91,14 +91,14 @@ export class BootstrapMode {
       if (decision.kind === 'refuse') throw decision.error;
       assert(decision.kind !== 'ask' && decision.kind !== 'reopen', `a waiting machine cannot ${decision.kind}`);
       if (decision.kind !== 'wait') return decision;
-      const { reason, topic, view } = decision;
+      const { reason, topic, view, needsOperator = false } = decision;
       this.#view = view ?? this.#view;
       this.waitsFor = `waiting: ${reason}`;
       this.#host.onWait?.(this.waitsFor);
       if (topic !== wait.topic) wait = { topic, sinceMs: performance.now() };
       const waitedMs = performance.now() - wait.sinceMs;
-      const level = waitedMs >= WARNING_MS ? 'warn' : 'info';
-      if (waitedMs >= PATIENCE_MS && !logged.has(`${level} ${topic}`)) {
+      const level = needsOperator || waitedMs >= WARNING_MS ? 'warn' : 'info';
+      if ((needsOperator || waitedMs >= PATIENCE_MS) && !logged.has(`${level} ${topic}`)) {
         logged.add(`${level} ${topic}`);
         this.#machine.logger[level]({ code: 'waiting-to-bootstrap' }, this.waitsFor);
       }

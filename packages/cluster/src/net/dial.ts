@@ -21,6 +21,8 @@ export interface Dial {
   readonly secrets?: readonly Uint8Array[];
   /** This machine's peer URL, if the machines that `survey` asks are to ask it in turn. */
   readonly caller?: string;
+  /** Further headers for the requests of `survey`. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** For a host with client ports: the peer URLs that the one at `url` names. Never rejects. */
   readonly locate?: (url: string, dial: Dial, timeoutMs: number) => Promise<string[]>;
 }

@@ -44,6 +44,7 @@ export function survey(
 ): Promise<Answer[]> {
   const question = dial.secrets && askForSecret(dial.secrets);
   const headers = {
+    ...dial.headers,
     ...(question && { [SECRET_HEADER]: question.header }),
     ...(dial.caller && { [CALLER_HEADER]: dial.caller }),
   };

@@ -199,6 +199,7 @@ const KINDS = {
     'Several running machines have one name',
     'Restart all but one with another --name. Also give them --data-dir, since its default contains the name.',
   ],
+  'machines-outdated': ['info', 'The list "machines" names no majority of the voters', ''],
   'local-port': ['info', 'serves local apps without TLS', ''],
   'certificate-expiring': ['warning', 'has a certificate that expires soon', REPLACE_CERTIFICATE],
   'certificate-expired': ['critical', 'has an expired certificate, so new connections fail', REPLACE_CERTIFICATE],

@@ -3,6 +3,7 @@
 export { checkReplaceBySpare } from '../commands/replace-check.js';
 export { type SizingCommand, sizeAfter } from '../commands/size-change.js';
 export { addAsSpare, drainedProblems } from '../diagnosis/drained.js';
+export { machineListProblems, machinesLine } from '../diagnosis/machine-list.js';
 export { hasNamesake, memberArgument } from '../diagnosis/member-argument.js';
 export { zoneProblems } from '../diagnosis/redundancy.js';
 export { commandLine, setSize, withCommand } from '../diagnosis/remedy.js';

@@ -97,7 +97,7 @@ export class ClientPort {
     this.#handlers = {
       onRequest: (request, response) => this.#request(request, response),
       onUpgrade: (request, socket, head) => {
-        if (this.#backend === null) closeWith(socket, rawHttpResponse('503 Service Unavailable', 'starting'));
+        if (this.#backend === null) closeWith(socket, rawHttpResponse('503 Service Unavailable', this.#waitsFor));
         else {
           // A forwarded request has the certificate of the standby, not of the user.
           const commonName = wasForwarded(request.headers) ? undefined : this.#commonName(socket);

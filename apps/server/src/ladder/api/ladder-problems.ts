@@ -35,7 +35,7 @@ const MAX_STANDBYS_IN_COMMAND = 8;
 /** The local problems of this member and, if it leads, those of the cluster. */
 export function visibleProblems(
   member: Member,
-  { executor, version, policy }: Ladder,
+  { executor, version, policy, listed }: Ladder,
   registrar: Registrar,
 ): Problem[] {
   const local = localProblems(member).filter(
@@ -61,6 +61,7 @@ export function visibleProblems(
     ...(policy.policy.paused ? [problemOf('paused', null)] : []),
     ...standbyProblems(view),
     ...(member.config.clusterDir ? nameProblems(view) : []),
+    ...(listed?.problemsOf(view) ?? []),
     ...drainedProblems(view, policy.policy),
     ...approvalProblems(registrar),
     ...registrar.keptData().map(({ standby, kept }) => keptDataProblem(standby, kept)),

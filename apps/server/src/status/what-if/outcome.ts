@@ -18,9 +18,14 @@ import { Timeline } from './timeline.js';
 
 /**
  * `commanded` is the model just after the command, and `played` its complete timeline. Undefined if the quorum is lost, or
- * if the end is too many steps away.
+ * if the end is too many steps away. `furtherWarnings` are those that the model alone does not show.
  */
-export function outcomeOf(before: Model, commanded: Model, played: Timeline | undefined): WhatIfOutcome | undefined {
+export function outcomeOf(
+  before: Model,
+  commanded: Model,
+  played: Timeline | undefined,
+  furtherWarnings: (end: Model) => Problem[] = () => [],
+): WhatIfOutcome | undefined {
   const { paused } = commanded.policy;
   const unstarted = commanded.members.filter(({ started, origin }) => !started && origin === 'operator');
   const timeline = paused || unstarted.length > 0 ? playUnhindered(commanded, unstarted) : played;
@@ -41,7 +46,7 @@ export function outcomeOf(before: Model, commanded: Model, played: Timeline | un
       ...(down.length > 0 ? [`This assumes that ${namesOf(down)} ${down.length === 1 ? 'stays' : 'stay'} down.`] : []),
       ...unfinished(timeline),
     ],
-    warnings: warningsOf(before, end),
+    warnings: [...warningsOf(before, end), ...furtherWarnings(end)],
   };
 }
 

@@ -62,7 +62,9 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest, disks?: SlowDis
   }
   const commanded = timeline.model;
   const isComplete = timeline.play();
-  const outcome = refusal === '' ? outcomeOf(model, commanded, isComplete ? timeline : undefined) : undefined;
+  const listWarnings = (end: Model) => (command?.type === 'drain' && deps.ladder.listed?.problemsOf(end)) || [];
+  const outcome =
+    refusal === '' ? outcomeOf(model, commanded, isComplete ? timeline : undefined, listWarnings) : undefined;
   const response = answer(deps.member, timeline, refusal, isComplete);
   return { ...response, outcome, assumptions: [...response.assumptions, ...unverifiedVoters(model, timeline.model)] };
 }
