@@ -44,6 +44,8 @@ export interface GlobalFlags {
   /** False if `endpoints` is a default. */
   readonly hasEndpoints: boolean;
   readonly clusterDir: string | undefined;
+  /** The `machines` of `clusterDir`, once it has been read. */
+  readonly machineList?: { readonly file: string; readonly hosts: readonly string[] };
   readonly writeOut: string;
   readonly hex: boolean;
   readonly dialTimeoutMs: number;

@@ -31,6 +31,8 @@ export interface ScopeOptions {
   readonly keepOpen?: boolean;
   /** The command has a second client, so a failed connection need not be to one of `--endpoints`. */
   readonly hasSecondClient?: boolean;
+  /** Resolves with the endpoints for the client, in place of those of the flags. */
+  readonly chooseEndpoints?: (flags: GlobalFlags) => Promise<readonly string[]>;
 }
 
 /** Runs a command's body with its client, and closes it. */
@@ -38,11 +40,12 @@ export async function withClient(
   context: RunContext,
   command: Command,
   body: (scope: CommandScope) => Promise<void>,
-  { valueOnly = false, keepOpen = false, hasSecondClient = false }: ScopeOptions = {},
+  { valueOnly = false, keepOpen = false, hasSecondClient = false, chooseEndpoints }: ScopeOptions = {},
 ): Promise<void> {
   const resolved = resolveGlobalFlags(command, context.io.env);
   const printer = printerFor(resolved, context.io, valueOnly);
-  const flags = await prepareFlags(resolved, context.io);
+  const prepared = await prepareFlags(resolved, context.io);
+  const flags = { ...prepared, endpoints: (await chooseEndpoints?.(prepared)) ?? prepared.endpoints };
   const client = clientFor(flags);
   const { interrupted } = context.io;
   // Calls in progress fail; watches and keep-alives end without an error.

@@ -5,4 +5,4 @@ export {
   ownerOfArchive,
   restoreSnapshot,
 } from '@understudy/data-dir';
-export { checkLog, inspectRecovery, recover } from '@understudy/data-dir/internal';
+export { checkLog, inspectRecovery, peerUrlsInFolder, recover } from '@understudy/data-dir/internal';

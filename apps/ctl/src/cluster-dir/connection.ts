@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { readClusterDir } from './read-cluster-dir.js';
 
 const CLIENT_PORT = 2379;
+const LOCAL_HOST = '127.0.0.1';
 /** Longer than a command such as `watch` runs. The certificate never leaves this process's memory. */
 const CERTIFICATE_MS = 365 * 86_400_000;
 
@@ -16,6 +17,13 @@ interface ConnectionFlags {
   readonly token: string;
 }
 
+/** A server with a cluster folder also serves clients here. */
+export const LOCAL_ENDPOINT = endpointAt(LOCAL_HOST);
+
+export function endpointAt(host: string): string {
+  return `https://${host}:${CLIENT_PORT}`;
+}
+
 export async function withClusterDir<Flags extends ConnectionFlags>(flags: Flags, path: string): Promise<Flags> {
   const folder = await readClusterDir(path);
   const { tls, user, token, password } = flags;
@@ -24,6 +32,7 @@ export async function withClusterDir<Flags extends ConnectionFlags>(flags: Flags
     folder.requiresCertificates && tls.cert === '' && (await folder.clientCertificate('root', CERTIFICATE_MS));
   return {
     ...flags,
+    machineList: { file: folder.file, hosts: folder.machines },
     ...(!flags.hasEndpoints && { endpoints: await endpointsOf(folder.machines, flags.dialTimeoutMs) }),
     ...(logsIn && { user: 'root' }),
     ...(logsIn && password === undefined && { password: folder.password(), passwordFile: folder.passwordFile }),
@@ -38,9 +47,9 @@ export async function withClusterDir<Flags extends ConnectionFlags>(flags: Flags
 /** The listed machines, with one that is up first. If all are gone, a server on this machine may still know the cluster. */
 async function endpointsOf(machines: readonly string[], timeoutMs: number): Promise<string[]> {
   const up = await firstUp(machines, timeoutMs);
-  const local = up === undefined ? await firstUp(['127.0.0.1'], timeoutMs) : undefined;
+  const local = up === undefined ? await firstUp([LOCAL_HOST], timeoutMs) : undefined;
   const hosts = local === undefined ? new Set([up ?? [], machines].flat()) : [local];
-  return [...hosts].map((host) => `https://${host}:${CLIENT_PORT}`);
+  return [...hosts].map(endpointAt);
 }
 
 async function firstUp(hosts: readonly string[], timeoutMs: number): Promise<string | undefined> {

@@ -3,8 +3,9 @@
 import type { Survivor } from '@understudy/data-dir';
 import type { Command } from 'commander';
 import { compareWithBackups } from '../backups/compare-survivor.js';
+import { unlistedSurvivorLines } from '../cluster-dir/unlisted-survivor.js';
 import { CtlError, ExitCode } from '../exit-code.js';
-import { resolveGlobalFlags } from '../global-flags.js';
+import { clusterDirOf, resolveGlobalFlags } from '../global-flags.js';
 import { type Io, lineWriter, readLine } from '../io.js';
 import { atLeast } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
@@ -55,11 +56,11 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
         throw new CtlError(ExitCode.error, 'nothing was changed');
       }
       const { clusterId, memberId } = await reached(() => parts.recover(dataDir, { ...options, inspected: survivor }));
-      line(
-        `done: ${parts.ownerOfArchive(dataDir) ?? dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`,
-      );
+      const ownDir = parts.ownerOfArchive(dataDir) ?? dataDir;
+      line(`done: ${ownDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`);
       line('start it with its flags as they were, then add new members with empty directories');
       line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
+      for (const text of await unlistedSurvivorLines(clusterDirOf(command, context.io.env), ownDir)) line(text);
     });
 }
 

@@ -2,11 +2,16 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClientError } from '@understudy/client';
+import { type Problem, rankProblems } from '@understudy/membership';
 import { type ClusterState, type ClusterStatusResponse, etcdErrorName, LadderService } from '@understudy/protocol';
 import { withTimeout } from '@understudy/waiting';
 import type { Command } from 'commander';
+import { outdatedListProblems } from '../cluster-dir/outdated-list.js';
 import { surveyCluster } from '../cluster-survey.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import type { GlobalFlags } from '../global-flags.js';
+import { identifyClusters } from '../identify-clusters.js';
+import { lineWriter } from '../io.js';
 import { leaderState } from '../leader-state.js';
 import { PAGE_COLUMNS } from '../output/columns.js';
 import { leaderlessReport } from '../output/status/leaderless.js';
@@ -34,20 +39,42 @@ export function addStatusCommand(program: Command, context: RunContext): void {
     const isBrief = context.io.columns !== undefined && !all;
     const layout: Layout = (sections, state) =>
       isBrief ? terminalScreen(sections, columns, state) : screen(sections, columns);
-    await withClient(context, command, async (scope) => {
-      const observing = scope.client.ladder.picture().catch(() => undefined);
-      const beganMs = performance.now();
-      const seen = await look(scope);
-      if ('surveyed' in seen) {
-        scope.printer.report(leaderlessReport(seen.surveyed, layout, await withTimeout(observing, PICTURE_MS)));
-        return;
-      }
-      // What has delayed the leader's answer delays the picture too.
-      const picture = await withTimeout(observing, Math.max(PICTURE_MS, performance.now() - beganMs));
-      const state = await leaderState(scope.client, seen, picture?.state);
-      scope.printer.report(ledReport({ answer: seen, state, picture }, layout, Date.now()));
-    });
+    let separate: readonly Problem[] = [];
+    const chooseEndpoints = async (flags: GlobalFlags): Promise<readonly string[]> => {
+      const { endpoints, problems } = await identifyClusters(flags);
+      separate = problems;
+      return endpoints;
+    };
+    try {
+      await withClient(context, command, (scope) => printStatus(scope, layout, separate), { chooseEndpoints });
+    } catch (error) {
+      // A second cluster may be the cause: it has other users, or no quorum.
+      for (const { text, remedy } of separate) lineWriter(context.io.stderr)(`Warning: ${text}. ${remedy}`);
+      throw error;
+    }
   });
+}
+
+/** `found` are problems that no cluster can see by itself. */
+async function printStatus(scope: CommandScope, layout: Layout, found: readonly Problem[]): Promise<void> {
+  const { client, printer, flags } = scope;
+  const observing = client.ladder.picture().catch(() => undefined);
+  const beganMs = performance.now();
+  const seen = await look(scope);
+  if ('surveyed' in seen) {
+    const state = withProblems(seen.surveyed, found);
+    return printer.report(leaderlessReport(state, layout, await withTimeout(observing, PICTURE_MS)));
+  }
+  // What has delayed the leader's answer delays the picture too.
+  const picture = await withTimeout(observing, Math.max(PICTURE_MS, performance.now() - beganMs));
+  const led = await leaderState(client, seen, picture?.state);
+  const state = withProblems(led, [...found, ...(await outdatedListProblems(flags, led))]);
+  printer.report(ledReport({ answer: seen, state, picture }, layout, Date.now()));
+}
+
+function withProblems(state: ClusterState, more: readonly Problem[]): ClusterState {
+  if (more.length === 0) return state;
+  return { ...state, problems: { items: rankProblems([...more, ...(state.problems?.items ?? [])]) } };
 }
 
 async function look({ client, flags }: CommandScope): Promise<ClusterStatusResponse | { surveyed: ClusterState }> {

@@ -26,7 +26,9 @@ export function outcomeLines(answer: WhatIfResponse): string[] {
 }
 
 export function warningLines({ outcome }: WhatIfResponse): string[] {
-  return (outcome?.warnings ?? []).map(({ text, remedy }) => `Warning: ${text}. ${remedy}`.trimEnd());
+  return (outcome?.warnings ?? []).flatMap(({ text, remedy }) =>
+    `Warning: ${text}. ${remedy}`.split('\n').map((line) => line.trimEnd()),
+  );
 }
 
 function stepRow({ afterMs, type, text, voters, answeringVoters, failureTolerance }: TimelineStep): string[] {

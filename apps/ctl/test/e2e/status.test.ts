@@ -1,7 +1,7 @@
 // What an operator has when things go wrong: one learner as the only endpoint, users on, and then no quorum.
 import { once } from 'node:events';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { beforeOutcome, type Captured, capture } from '../capture.js';
 import { startCtl } from './processes.js';
 
@@ -29,6 +29,22 @@ beforeAll(async () => {
   );
 }, 180_000);
 afterAll(() => cluster?.stop());
+
+it('the status is not healthy if its endpoints belong to two clusters', { timeout: 180_000 }, async () => {
+  const other = await TestCluster.start({ voters: 1 });
+  onTestFinished(() => other.stop());
+  const [ours, theirs] = [cluster.member('n1').clientUrl, other.member('n1').clientUrl];
+  await waitUntil('both clusters answer', async () => {
+    const { code, stdout } = await capture([`--endpoints=${ours},${theirs}`, 'status']);
+    expect(code).toBe(0);
+    const text = stdout.replace(/\s+/g, ' ');
+    expect(text).toMatch(
+      new RegExp(`Degraded.* 2 clusters \\((\\w+) at ${ours}; \\w+ at ${theirs}\\).* leads cluster \\1`),
+    );
+    expect(text).not.toContain('Healthy');
+  });
+  expect(await must(learner, `--endpoints=${ours},${learner.clientUrl}`, 'status')).not.toContain('2 clusters');
+});
 
 describe('a learner as the only endpoint', { timeout: 180_000 }, () => {
   it('leads to a voter, for writes, for the status and for a change of leader', async () => {

@@ -75,14 +75,15 @@ export function healthLine(state: ClusterState): string {
 /** The sections DRAINED and NEXT have these. */
 const SHOWN_ELSEWHERE = ['standby-drained', 'paused'];
 
-/** Problems of one kind share a line and a remedy. A critical one begins with its code. */
+/** Problems of one kind share a line and a remedy. A critical one begins with its code. A remedy may end with a line to copy. */
 export function problemLines(state: ClusterState): string[] {
   const groups = problemGroups(state).filter(([{ code }]) => !SHOWN_ELSEWHERE.includes(code));
-  return groups.map((group) => {
-    const [{ code, severity, remedy }] = group;
+  return groups.flatMap((group) => {
+    const [{ code, severity }] = group;
+    const [remedy = '', ...toCopy] = group[0].remedy.split('\n');
     const text = [...new Set(group.map((problem) => problem.text))].join('; ');
     const line = remedy === '' ? text : `${text}. ${remedy}`;
-    return severity === 'critical' ? `${code.toUpperCase()}: ${line}` : line;
+    return [severity === 'critical' ? `${code.toUpperCase()}: ${line}` : line, ...toCopy];
   });
 }
 
