@@ -254,9 +254,6 @@ importers:
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../../packages/wal-level
-      yaml:
-        specifier: ^2.8.0
-        version: 2.9.1
 
   apps/server:
     dependencies:
@@ -480,9 +477,15 @@ importers:
       '@understudy/store':
         specifier: workspace:*
         version: link:../store
+      '@understudy/text-files':
+        specifier: workspace:*
+        version: link:../text-files
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../wal-level
+      yaml:
+        specifier: ^2.8.0
+        version: 2.9.1
 
   packages/embedded:
     dependencies:

@@ -126,7 +126,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     cyclesIn: ['commands'],
   },
   'packages/data-dir': {
-    imports: ['cluster', 'mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'wal-level'],
+    imports: ['cluster', 'mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'text-files', 'wal-level'],
     testImports: ['testbed'],
   },
   'packages/etcd-data': {

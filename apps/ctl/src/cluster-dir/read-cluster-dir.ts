@@ -1,5 +1,6 @@
 // Reads what `ctl` needs of a cluster folder. The server checks the rest of its settings.
 import { join, resolve } from 'node:path';
+import type { ConfigError } from '@understudy/data-dir';
 import { CLUSTER_FILES, parseHost } from '@understudy/data-dir/internal/cluster-dir';
 import { type KeyPair, readKeyPair, readTextFile } from '@understudy/text-files';
 import { badArgs } from '../exit-code.js';
@@ -8,14 +9,15 @@ const MAX_BYTES = 256 * 1024;
 
 /** Secrets are read only when they are used. @throws CtlError, as do the methods of the result */
 export async function readClusterDir(folder: string) {
-  const { default: yaml } = await import('yaml');
+  const { readYaml } = await import('@understudy/data-dir/internal/yaml-file');
   const file = join(folder, CLUSTER_FILES.settings);
-  const text = reading(() => readTextFile(file, MAX_BYTES));
-  const settings = reading(
-    () => yaml.parse(text, { schema: 'failsafe', customTags: ['null'], merge: true }),
-    `${file}: `,
-  );
-  const setting = (name: string): string => [settings?.[name] ?? []].flat().join();
+  const { content } = reading(() => readYaml(file));
+  // As in etcd's files, the settings of the client port may be in a section.
+  const settings: Record<string, unknown> = {
+    ...Object(content),
+    ...Object(Object(content)['client-transport-security']),
+  };
+  const setting = (name: string): string => [settings[name] ?? []].flat().join();
   const pathOf = (name: string): string => setting(name) && resolve(folder, setting(name));
   const caFile = join(folder, CLUSTER_FILES.caCert);
   const passwordFile = pathOf('initial-root-password-file');
@@ -51,7 +53,8 @@ function reading<T>(read: () => T, place = ''): T {
   try {
     return read();
   } catch (error) {
-    const [cause] = (error as Error).message.split('\n');
+    const { detail, message } = error as ConfigError;
+    const [cause] = (detail ?? message).split('\n');
     throw badArgs(
       `--cluster-dir: ${place}${cause}; this must be a complete copy of the folder that "ctl init" has made, which you can read`,
     );

@@ -1,9 +1,9 @@
 /** `--config-file`: YAML with flag names as keys, as in etcd. */
 import { ConfigError } from '@understudy/data-dir';
+import { readYaml, type YamlFile } from '@understudy/data-dir/internal/yaml-file';
 import { type Flag, type FlagValue, parseInteger, parseValue } from './flags/flag.js';
 import { flagOf, otherEtcdFlagOf, ownNameOf } from './flags/flag-names.js';
 import { type OtherEtcdFlag, refusalOf } from './flags/other-etcd-flags.js';
-import { readYaml, type YamlFile } from './yaml-file.js';
 
 /** The sections, by their path, each with the flags of its keys. */
 const SECTIONS: Readonly<Record<string, (key: string) => string>> = {

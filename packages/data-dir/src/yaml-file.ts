@@ -1,7 +1,7 @@
-/** Reads the YAML of `--config-file`, within limits: the path may point to a huge file or an endless stream. */
-import { ConfigError } from '@understudy/data-dir';
+/** Reads a file of settings for the server and for `ctl`, within limits: the path may point to an endless stream. */
 import { readTextFile } from '@understudy/text-files';
 import { type Document, isMap, isNode, isScalar, LineCounter, parseAllDocuments, visit } from 'yaml';
+import { ConfigError } from './config-error.js';
 
 /** A file with every flag and a comment on each has a tenth of this. */
 const MAX_BYTES = 256 * 1024;
