@@ -19,6 +19,8 @@ type Asn1 = typeof import('@peculiar/asn1-schema') & typeof import('@peculiar/as
 
 /** A certificate is valid from this long before it was made, since clocks differ. */
 const BACKDATE_MS = 86_400_000;
+const WILDCARDS = ['0.0.0.0', '::'];
+const ADDRESS_CHECK_MS = 1000;
 const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2';
 const ORGANISATION = '2.5.4.10';
 const COMMON_NAME = '2.5.4.3';
@@ -102,10 +104,34 @@ function* extensionsOf(
 }
 
 function withLocalAddresses(hosts: readonly string[]): readonly string[] {
-  if (!hosts.some((host) => host === '0.0.0.0' || host === '::')) return [...new Set(hosts)];
+  if (!hosts.some((host) => WILDCARDS.includes(host))) return [...new Set(hosts)];
+  return [...new Set([...hosts, hostname(), 'localhost', ...localAddresses()])];
+}
+
+/**
+ * Returns a function that tells whether this machine has got an address since now, which a certificate for all of its
+ * addresses lacks. It may be called for each connection.
+ */
+export function watchLocalAddresses(certificate: X509Certificate): () => boolean {
+  if (!WILDCARDS.some((host) => certificate.checkIP(host))) return () => false;
+  // Nobody calls a link-local address, and each container that starts on this machine adds one.
+  const isMissing = (address: string): boolean => !address.startsWith('fe80:') && !certificate.checkIP(address);
+  const omitted = localAddresses().filter(isMissing);
+  let checkedAtMs = performance.now();
+  return () => {
+    if (performance.now() - checkedAtMs < ADDRESS_CHECK_MS) return false;
+    checkedAtMs = performance.now();
+    try {
+      return localAddresses().some((address) => isMissing(address) && !omitted.includes(address));
+    } catch {
+      // The system cannot list them while the process has no file descriptors left.
+      return false;
+    }
+  };
+}
+
+function localAddresses(): string[] {
   const addresses = Object.values(networkInterfaces()).flatMap((all) => all ?? []);
   // A scope, as in fe80::1%eth0, is no part of a certificate.
-  return [
-    ...new Set([...hosts, hostname(), 'localhost', ...addresses.map(({ address }) => address.replace(/%.*/, ''))]),
-  ];
+  return addresses.map(({ address }) => address.replace(/%.*/, ''));
 }

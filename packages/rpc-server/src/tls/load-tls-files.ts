@@ -6,6 +6,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { SecureVersion } from 'node:tls';
 import { type KeyPair, readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
+import { watchLocalAddresses } from './certificate-maker.js';
 import { type Expiry, endOf, expiryOf, issuersOf, lastToExpire } from './expiry.js';
 import { flagError } from './port-error.js';
 import { RENEW_BEFORE_MS, type SelfSigned } from './self-signed.js';
@@ -40,7 +41,8 @@ export interface TlsFiles {
   readonly selfSigned?: SelfSigned;
   /**
    * If given, `certFile` and `keyFile` are those of a CA, from which this function issues the certificate of this process.
-   * It is called again when the files change, and halfway to each expiry. All CAs in `certFile` are trusted for dialling.
+   * It is called again when the files change, halfway to each expiry, and when the machine gets an address that a certificate
+   * for `0.0.0.0` or `::` lacks. All CAs in `certFile` are trusted for dialling.
    */
   readonly issue?: (ca: KeyPair) => KeyPair;
 }
@@ -122,12 +124,13 @@ function withIssued(loaded: LoadedTls, ca: KeyPair, issue: (ca: KeyPair) => KeyP
   const issuedAtMs = Date.now();
   // A clock that is set back may make the certificate invalid too.
   const isFresh = (): boolean => Date.now() >= issuedAtMs && Date.now() < (issuedAtMs + endOf(own.certificate)) / 2;
+  const lacksAddress = watchLocalAddresses(own.certificate);
   return {
     ...loaded,
     ...own,
     dialling: loaded.dialling.key === ca.key ? own : loaded.dialling,
     dialCa: ca.cert,
-    reissue: () => (isFresh() ? null : withIssued(loaded, ca, issue)),
+    reissue: () => (isFresh() && !lacksAddress() ? null : withIssued(loaded, ca, issue)),
   };
 }
 
