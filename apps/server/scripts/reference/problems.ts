@@ -71,6 +71,7 @@ const MEANINGS: Record<Code, string> = {
   'tls-files-unusable':
     'A certificate, key, CA or CRL file has changed and cannot be loaded. The former content is still in use.',
   'lacks-backup-flags': 'A standby lacks the backup URL or the backup key that the voters have.',
+  'other-backup-key': 'A standby would encrypt backups with a key that no voter encrypts with.',
   unfit: 'A machine fails an [eligibility check](ladder.md#eligibility-checks), so it cannot become a voter.',
   'limits-cluster':
     'A machine can vote, but would limit the cluster. It is [smaller than a voter](ladder.md#smaller-machines), has other timing flags, or would stop compaction if it led.',

@@ -1,5 +1,6 @@
 /** Describes whom this machine admits, from the URLs that it listens on and the files that its ports have loaded. */
 import { createHash } from 'node:crypto';
+import { keyIdOf } from '@understudy/backup/internal';
 import { type CertificateExpiry, type MachineSecurity, PortSecurity } from '@understudy/protocol';
 import type { TlsCertificates } from '@understudy/rpc-server';
 import { expiryState } from '@understudy/rpc-server/internal';
@@ -17,6 +18,7 @@ const MAX_ENTRIES = 200;
 /** Returns a function, since files are replaced and certificates expire while the machine runs. */
 export function ownSecurity(config: Config, ports: CertifiedPorts): () => MachineSecurity {
   const tokenKey = config.jwt === null ? '' : tokenSchemeOf(config.jwt);
+  const [backupKeyId] = config.backup?.keys.map(keyIdOf) ?? [];
   return () => ({
     clients: describePort(clientUrlsOf(config), ports.clientPort.certificates),
     peers: describePort(config.listenPeerUrls, ports.peerPort.certificates),
@@ -28,6 +30,7 @@ export function ownSecurity(config: Config, ports: CertifiedPorts): () => Machin
     tokenKey,
     hasSecret: config.clusterSecret !== null,
     encryptsBackups: config.backup === null ? undefined : config.backup.keys.length > 0,
+    backupKeyId,
   });
 }
 

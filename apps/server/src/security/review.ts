@@ -78,6 +78,7 @@ function* problemsOf(machine: ReviewedMachine, baseline: Baseline): Generator<Pr
   );
   if (localUrls.length > 0 && isUnusual) yield problemOf('local-port', subject, localUrls.join());
   if (lacksBackupFlags(machine, voters)) yield problemOf('lacks-backup-flags', subject);
+  if (hasOtherBackupKey(machine, voters)) yield problemOf('other-backup-key', subject);
   const unusable = new Set(report?.unusableFlags.map((flag) => `--${flag}`));
   if (unusable.size > 0) yield problemOf('tls-files-unusable', subject, [...unusable].join(' and '));
   yield* certificateProblems(subject, report?.certificates ?? []);
@@ -117,6 +118,12 @@ function lacksBackupFlags({ role, report }: ReviewedMachine, voters: readonly Re
   if (role !== 'standby' || report === undefined || report.encryptsBackups) return false;
   const settings = voters.flatMap((voter) => voter.report?.encryptsBackups ?? []);
   return settings.length > 0 && !settings.some((encrypts) => encrypts === report.encryptsBackups);
+}
+
+function hasOtherBackupKey({ role, report }: ReviewedMachine, voters: readonly ReviewedMachine[]): boolean {
+  if (role !== 'standby' || report?.backupKeyId === undefined) return false;
+  const ids = voters.flatMap((voter) => voter.report?.backupKeyId ?? []);
+  return ids.length > 0 && !ids.includes(report.backupKeyId);
 }
 
 function withGaps(

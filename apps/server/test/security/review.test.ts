@@ -72,6 +72,21 @@ it.each<[string, Fields[], string[]]>([
     [reporting({ encryptsBackups: true }), { role: 'standby', ...reporting({ encryptsBackups: false }) }],
     ['n2 lacks-backup-flags'],
   ],
+  [
+    'a standby with another backup key',
+    [reporting({ backupKeyId: 'a' }), { role: 'standby', ...reporting({ backupKeyId: 'b' }) }],
+    ['n2 other-backup-key'],
+  ],
+  [
+    'a standby with a new backup key that one voter has so far',
+    [
+      reporting({ backupKeyId: 'a' }),
+      reporting({ backupKeyId: 'b' }),
+      { role: 'standby', ...reporting({ backupKeyId: 'b' }) },
+    ],
+    [],
+  ],
+  ['a voter that does not report its backup key', [{}, { role: 'standby', ...reporting({ backupKeyId: 'b' }) }], []],
 ])('the review of %s finds the right problems', (_title, machines, expected) => {
   expect(review(machines).problems.map(({ machine, code }) => `${machine} ${code}`)).toEqual(expected);
 });

@@ -1,5 +1,6 @@
 /** For Understudy's own packages. It may change in any release. */
 
 export { listTimelines } from '../archive/archive.js';
+export { keyIdOf } from '../format/keys.js';
 export { NEXT_TIMELINE } from '../making/ledger.js';
 export { findSeedUse, isSamePlace, recordSeedUse } from '../making/seed.js';

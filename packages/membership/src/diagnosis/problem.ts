@@ -213,6 +213,11 @@ const KINDS = {
     'could not write the backups as a member',
     "Restart it with the voters' --backup-url and --backup-key-file.",
   ],
+  'other-backup-key': [
+    'warning',
+    'has another backup key than the voters, so it could not continue their backups',
+    'Give all machines the same key file, and restart those that had another one.',
+  ],
   withheld: ['warning', 'refuses writes until it has ruled out a second cluster', 'If this lasts, read its log.'],
   'status-incomplete': ['info', 'This status is incomplete', 'Run the command again, or try another endpoint.'],
   'data-set-aside': [

@@ -12321,6 +12321,8 @@ export interface MachineSecurity {
   encryptsBackups?: boolean | undefined;
   /** their files have changed, and cannot be loaded */
   unusableFlags: string[];
+  /** of the key that encrypts; absent without one, and in earlier releases */
+  backupKeyId?: string | undefined;
 }
 
 export function sizeMachineSecurity(m: MachineSecurity): number {
@@ -12333,6 +12335,7 @@ export function sizeMachineSecurity(m: MachineSecurity): number {
   if (m.hasSecret) n += 2;
   if (m.encryptsBackups !== undefined) n += 2;
   for (const item of m.unusableFlags) n += 1 + sizeOfString(item);
+  if (m.backupKeyId !== undefined) n += 1 + sizeOfString(m.backupKeyId);
   return n;
 }
 
@@ -12372,6 +12375,10 @@ export function writeMachineSecurity(m: MachineSecurity, w: WireWriter): void {
     w.byte(66);
     w.string(item);
   }
+  if (m.backupKeyId !== undefined) {
+    w.byte(74);
+    w.string(m.backupKeyId);
+  }
 }
 
 export function readMachineSecurity(r: WireReader, end: number): MachineSecurity {
@@ -12383,6 +12390,7 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
   let hasSecret: boolean = false;
   let encryptsBackups: boolean | undefined = undefined;
   const unusableFlags: string[] = [];
+  let backupKeyId: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -12411,12 +12419,25 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
       case 66:
         unusableFlags.push(r.string(end));
         break;
+      case 74:
+        backupKeyId = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MachineSecurity', MachineSecurity.fields);
     }
   }
 
-  return { clients, peers, certificates, certificateLogin, tokenKey, hasSecret, encryptsBackups, unusableFlags };
+  return {
+    clients,
+    peers,
+    certificates,
+    certificateLogin,
+    tokenKey,
+    hasSecret,
+    encryptsBackups,
+    unusableFlags,
+    backupKeyId,
+  };
 }
 
 export const MachineSecurity: MessageType<MachineSecurity> = {
@@ -12435,6 +12456,9 @@ export const MachineSecurity: MessageType<MachineSecurity> = {
       oneof: '_encrypts_backups',
     }),
     /* @__PURE__ */ describeField(8, 'unusable_flags', 'unusableFlags', 'unusableFlags', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'backup_key_id', 'backupKeyId', 'backupKeyId', 'string', {
+      oneof: '_backup_key_id',
+    }),
   ],
   create(init?: Partial<MachineSecurity>): MachineSecurity {
     return {
@@ -12446,6 +12470,7 @@ export const MachineSecurity: MessageType<MachineSecurity> = {
       hasSecret: init?.hasSecret ?? false,
       encryptsBackups: init?.encryptsBackups,
       unusableFlags: init?.unusableFlags ?? [],
+      backupKeyId: init?.backupKeyId,
     };
   },
   sizeOf: sizeMachineSecurity,
