@@ -8,12 +8,14 @@ import { ConfigError } from '@understudy/data-dir';
 import { refuseRunningRestore } from '@understudy/data-dir/internal';
 import { refuseForgottenFolder } from './bootstrap/cluster-dir-checks.js';
 import { refuseNestedData } from './bootstrap/nested-data.js';
-import { type ParsedCommandLine, parseOwnCommandLine } from './config/command-line.js';
+import { type ParsedCommandLine, type ParsedFlags, parseOwnCommandLine } from './config/command-line.js';
 import { resolveFlags } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
-import { discoverOwnHost } from './config/discovered-hosts.js';
+import { type DiscoveredHosts, findOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
+import { optionsOfFlags } from './config/flag-options.js';
 import { refuseForgottenData } from './config/forgotten-directory.js';
+import { processSettings } from './config/process-settings.js';
 import { notifyReady } from './process/notify-ready.js';
 import type { StopListener } from './process/stop-signals.js';
 import { reportEnd } from './report-end.js';
@@ -21,7 +23,7 @@ import { RemovedError } from './running-server.js';
 import { startServer } from './start-server.js';
 import { isJournal, withPriority } from './telemetry/journal.js';
 import { writeLogFilesInBackground } from './telemetry/log-file.js';
-import { createLogger } from './telemetry/logger.js';
+import { createLogger, type Logger } from './telemetry/logger.js';
 import { readSourceMapsInBackground, withSourceLines } from './telemetry/source-lines.js';
 import { VERSION_TEXT } from './version.js';
 
@@ -44,7 +46,8 @@ async function run(
   parsed: ParsedCommandLine & { kind: 'run' },
   { onStopSignal, onStarted }: Launcher,
 ): Promise<number> {
-  const config = resolveFlags(parsed.flags, process.stderr.isTTY === true, await discoverOwnHost(parsed.flags));
+  const terminal = process.stderr.isTTY === true;
+  const config = resolveFlags(parsed.flags, terminal, await awaitOwnHost(parsed.flags, terminal));
   await refuseForgottenData(parsed.etcdVariables, config);
   await refuseForgottenFolder(config);
   await refuseRunningRestore(config.dataDir);
@@ -88,6 +91,18 @@ async function run(
     notifyReady(logger, process.env);
   });
   return reportEnd(await withoutBlockingLog(server.ended), config.dataDir, logger);
+}
+
+/** A stop signal ends the wait. systemd's watchdog does not run yet. */
+function awaitOwnHost(flags: ParsedFlags, terminal: boolean): Promise<DiscoveredHosts> {
+  const options = optionsOfFlags(flags);
+  let logger: Logger | undefined;
+  const onWait = (text: string): void => {
+    const { name, logLevel, logFormat, logOutputs } = processSettings(options, terminal);
+    logger ??= createLogger(name, logLevel, logFormat, logOutputs);
+    logger.warn({ code: 'own-address' }, text);
+  };
+  return findOwnHost(options, { patienceMs: Number.POSITIVE_INFINITY, onWait });
 }
 
 /** Keeps the log off the event loop until `ended` settles, or the process crashes. */

@@ -4,6 +4,7 @@ import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import { ConfigError } from '@understudy/data-dir';
 import type { HttpRoute } from '@understudy/rpc-server';
 import pino from 'pino';
+import { LATE_NETWORK_MS } from './config/address-choice.js';
 import { checkOptions } from './config/check-options.js';
 import { parseCommandLine } from './config/command-line.js';
 import { type Config, resolveOptions } from './config/config.js';
@@ -11,6 +12,7 @@ import { configWarnings } from './config/config-warnings.js';
 import { findOwnHost } from './config/discovered-hosts.js';
 import { optionsOfFlags } from './config/flag-options.js';
 import { namingOptions } from './config/option-names.js';
+import { type ProcessSettings, processSettings } from './config/process-settings.js';
 import type { ServerOptions } from './config/server-options.js';
 import type { Environment } from './environment.js';
 import type { GenerationOptions } from './generations/options.js';
@@ -41,21 +43,28 @@ export interface StartOptions extends ServerOptions {
 /** Checks everything that a program has passed, and opens the log. Throws ConfigError, with the names of flags. */
 export async function resolveStart(all: StartOptions): Promise<{ readonly logger: Logger; readonly config: Config }> {
   if (!isRecord(all)) throw new ConfigError('the options must be an object');
-  const { logger: given, routes, replicaSet, generations, environment: _, ...rest } = all;
+  const { logger: given, routes, replicaSet, generations, environment, ...rest } = all;
   if (routes !== undefined && !isRecord(routes)) throw invalidOption('routes', 'must be an object with paths as keys');
   const fault = replicaSet === undefined ? null : faultOfReplicaSet(replicaSet);
   if (fault !== null) throw invalidOption('replicaSet', fault);
   const options = withClusterDir(checkOptions(rest));
   const warnings: string[] = [];
-  const config = resolveOptions(options, {
-    terminal: process.stderr.isTTY === true,
-    hosts: await findOwnHost(options),
-    warn: (text) => warnings.push(`ignored: ${text}`),
-  });
+  const terminal = process.stderr.isTTY === true;
+  const openLog = ({ name, logLevel, logFormat, logOutputs }: ProcessSettings): Logger => {
+    if (given === undefined) return createLogger(name, logLevel, logFormat, logOutputs);
+    checkLogger(given, options);
+    return loggerTo(given, logLevel);
+  };
+  let earlyLogger: Logger | undefined;
+  const onWait = (text: string): void => {
+    earlyLogger ??= openLog(processSettings(options, terminal));
+    earlyLogger.warn({ code: 'own-address' }, namingOptions(text));
+  };
+  // A program cannot cancel the start, so the wait has a limit.
+  const hosts = await findOwnHost(options, { patienceMs: LATE_NETWORK_MS, onWait, disk: environment?.disk });
+  const config = resolveOptions(options, { terminal, hosts, warn: (text) => warnings.push(`ignored: ${text}`) });
   if (generations !== undefined && config.bootstrap === null) throw invalidOption('generations', 'needs bootstrap');
-  if (given !== undefined) checkLogger(given, options);
-  const { name, logLevel, logFormat, logOutputs } = config;
-  const logger = given === undefined ? createLogger(name, logLevel, logFormat, logOutputs) : loggerTo(given, logLevel);
+  const logger = earlyLogger ?? openLog(config);
   void configWarnings(config).then((more) => {
     for (const warning of warnings) logger.warn(namingOptions(warning));
     for (const { code, text } of more) logger.warn({ code }, namingOptions(text));

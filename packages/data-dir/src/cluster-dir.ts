@@ -1,4 +1,5 @@
 /** What the server and `ctl` both know of the folder that `ctl init` makes. FORMAT.md of the server describes it. */
+import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
@@ -21,10 +22,13 @@ export function parseHost(text: string): string {
 }
 
 /** Those of the hosts that mean this machine. A name that does not resolve counts if it is this machine's host name. */
-export async function ownHostsAmong(hosts: readonly string[]): Promise<string[]> {
+export async function ownHostsAmong(
+  hosts: readonly string[],
+  resolve = (name: string): Promise<readonly LookupAddress[]> => lookup(name, { all: true }),
+): Promise<string[]> {
   const own = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
   const isOwn = (host: string): Promise<boolean> =>
-    lookup(host.replace(/^\[|\]$/g, ''), { all: true }).then(
+    resolve(host.replace(/^\[|\]$/g, '')).then(
       // Debian maps a machine's own name to 127.0.1.1.
       (found) => found.some(({ address }) => own.includes(address) || address.startsWith('127.')),
       () => `${host}.`.startsWith(`${hostname().toLowerCase()}.`),

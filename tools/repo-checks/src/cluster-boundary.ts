@@ -7,7 +7,7 @@ import type { Finding } from './layers.js';
 import { specifiersOf } from './released-entries.js';
 
 /** The most names in the entries by subject together, and in the entry `released`. Lower them when names go. */
-const MAX_NAMES = { subjects: 157, released: 59 };
+const MAX_NAMES = { subjects: 158, released: 59 };
 
 const ENTRIES = 'packages/cluster/src/internal';
 /** The sources that are built on the entries. */

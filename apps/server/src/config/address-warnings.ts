@@ -2,9 +2,9 @@
  * Finds published URLs that other machines cannot use. They are not refused, since a proxy or a translated address can
  * make almost any of them right.
  */
-import { isIP, isIPv6 } from 'node:net';
+import { isIP } from 'node:net';
 import { hostOf, isWildcard, withHost } from '@understudy/cluster/internal/peers';
-import { isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
+import { inUrl, isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
 import { systemNames } from '../net/dns/names.js';
 import type { Config } from './config.js';
 
@@ -94,7 +94,7 @@ async function byAddress(url: string, resolve: Resolver): Promise<string[]> {
   const host = hostOf(url);
   if (isIP(host) !== 0) return [url];
   const addresses = host === 'localhost' ? ['127.0.0.1', '::1'] : await resolve(host).catch(() => []);
-  return addresses.map((address) => withHost(url, isIPv6(address) ? `[${address}]` : address));
+  return addresses.map((address) => withHost(url, inUrl(address)));
 }
 
 async function systemResolver(name: string): Promise<string[]> {

@@ -1,5 +1,6 @@
 /** What `--cluster-dir` and `--machines` stand for: the name, URLs, peers and TLS flags of this machine. */
 
+import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
 import { hostOf, isWildcard } from '@understudy/cluster/internal/peers';
@@ -15,8 +16,11 @@ import { urlsOf } from './url-flags.js';
 export interface ClusterDirConfig {
   /** The configuration file. */
   readonly file: string;
+  readonly caFile: string;
   /** A port with this key file issues its own certificate. */
   readonly caKeyFile: string;
+  /** The files that not every user may read. */
+  readonly secretFiles: readonly string[];
   /** What the certificate is for, besides the hosts in this machine's URLs. */
   readonly hosts: readonly string[];
   readonly lifetimeMs: number;
@@ -45,7 +49,7 @@ export function clusterDirOptions(
   }
   if (given.statefulset) throw conflictError('cluster-dir', 'statefulset');
   const [caFile, caKeyFile] = [resolve(folder, CLUSTER_FILES.caCert), resolve(folder, CLUSTER_FILES.caKey)];
-  const listed = hostsIn(machines, 'machines').map((host) => `https://${host}:${PEER_PORT}`);
+  const listed = listedUrls(given);
   const voters = Math.min(listed.length, MAX_VOTERS);
   const ownUrl = givenPeerUrl(given) ?? `https://${ownHost ?? 'localhost'}:${PEER_PORT}`;
   const hasOwnPeers = given.join ?? given.initialCluster ?? given.discoverySrv ?? given.discoveryToken;
@@ -62,9 +66,25 @@ export function clusterDirOptions(
     policy: { activeSize: voters, ...given.policy },
   };
   const further = hostsIn(certHosts, 'cert-hosts').map((host) => hostOf(`https://${host}`));
-  const hosts = [...further, 'localhost', '127.0.0.1', MACHINE_MARK];
+  const hosts = [...further, ...ownNames(hostsIn(machines, 'machines')), 'localhost', '127.0.0.1', MACHINE_MARK];
   const file = resolve(folder, CLUSTER_FILES.settings);
-  return { options, clusterDir: { file, caKeyFile, hosts, lifetimeMs: withDefaults(given).certLifetimeMs } };
+  const secretFiles = [caKeyFile, given.initialRootPasswordFile ?? [], given.backupKeyFile ?? []].flat();
+  const lifetimeMs = withDefaults(given).certLifetimeMs;
+  return { options, clusterDir: { file, caFile, caKeyFile, secretFiles, hosts, lifetimeMs } };
+}
+
+/** The peer URLs of `machines`. Throws ConfigError. */
+export function listedUrls({ machines }: ServerOptions): string[] {
+  return hostsIn(machines, 'machines').map((host) => `https://${host}:${PEER_PORT}`);
+}
+
+/** The host name, also without its domain, and in the domains of the listed machines. DNS may be late, so it is not asked. */
+function ownNames(listed: readonly string[]): string[] {
+  const name = machineName().toLowerCase().replace(/\.$/, '');
+  if (!/^[\w-]+(\.[\w-]+)*$/.test(name)) return [];
+  const short = name.replace(/\..*/, '');
+  const inDomains = listed.filter((host) => isIP(hostOf(`https://${host}`)) === 0);
+  return [...new Set([name, short, ...inDomains.map((host) => host.replace(/^[^.]+/, short))])];
 }
 
 /** As they are written in URLs. Throws ConfigError. */

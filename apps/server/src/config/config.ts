@@ -1,6 +1,5 @@
 /** The whole configuration of a server, resolved and checked. No other code reads options, flags or the environment. */
 
-import { resolve } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';
 import { definedSettings, faultOfPolicy } from '@understudy/membership/internal';
@@ -11,7 +10,7 @@ import { bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
 import { type ClusterDirConfig, clusterDirOptions } from './cluster-dir-options.js';
 import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
-import { DEFAULTS, type FilledOptions, flagSettings, type Warn, withDefaults } from './defaults.js';
+import { DEFAULTS, flagSettings, type Warn, withDefaults } from './defaults.js';
 import { type DiscoveredHosts, NO_HOSTS } from './discovered-hosts.js';
 import { discoveryFlags } from './discovery-flags.js';
 import { CombinationError } from './flag-errors.js';
@@ -19,6 +18,7 @@ import { optionsOfFlags } from './flag-options.js';
 import type { FlagSettings } from './flag-settings.js';
 import { initialCluster } from './initial-cluster.js';
 import { podOptions } from './pod-options.js';
+import { processSettings } from './process-settings.js';
 import type { PublicConfig } from './public-config.js';
 import { checkRootFlags, initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
@@ -27,9 +27,6 @@ import { srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
 import { tracingFlags } from './tracing.js';
 import { urlFlags, urlsOf } from './url-flags.js';
-
-/** systemd takes standard error to its journal. */
-const STANDARD_ERROR: ReadonlySet<string> = new Set(['default', 'stderr', 'systemd/journal']);
 
 /** The configuration inside the server. Every default is already applied. */
 export interface Config extends Required<PublicConfig>, FlagSettings {
@@ -107,7 +104,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
       `${electionTimeoutMs}ms must be at least 5 times --heartbeat-interval, ${heartbeatIntervalMs}ms`,
     );
   }
-  const dataDir = resolve(options.dataDir ?? `${name}.understudy`);
+  const { dataDir, logFormat, logOutputs } = processSettings(options, terminal);
   const urls = urlFlags(options, hosts.ownHost ?? 'localhost');
   const { listenClientUrls, advertiseClientUrls, listenPeerUrls, advertisePeerUrls } = urls;
   const join = discovered.length > 0 ? discovered : (urlsOf(options.join, 'join') ?? []);
@@ -161,7 +158,8 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     hostWhitelist: options.hostWhitelist ?? [],
     corsOrigins: options.cors ?? [],
     tracing: tracingFlags(options),
-    ...logFlags(options, terminal),
+    logFormat,
+    logOutputs,
   };
 }
 
@@ -190,20 +188,4 @@ function checkedPolicy(given: PolicySettings, basis: PolicyBasis): PolicySetting
   const fault = faultOfPolicy(given, basis);
   if (fault !== null) throw ConfigError.forFlag('policy', fault);
   return definedSettings(given);
-}
-
-function logFlags(options: FilledOptions, terminal: boolean): Pick<Config, 'logFormat' | 'logOutputs'> {
-  const { logFormat: format = terminal ? 'console' : 'json', logOutputs: outputs } = options;
-  if (outputs.length > 1 && outputs.includes('default')) {
-    throw ConfigError.forFlag('log-outputs', '"default" cannot be combined with other outputs');
-  }
-  return {
-    logFormat: format === 'json' ? 'json' : 'pretty',
-    logOutputs: [...new Set(outputs.map(outputOf))],
-  };
-}
-
-function outputOf(text: string): string {
-  if (STANDARD_ERROR.has(text)) return 'stderr';
-  return text === 'stdout' ? text : resolve(text);
 }

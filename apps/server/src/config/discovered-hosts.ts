@@ -1,21 +1,24 @@
 /**
- * Looks up what the configuration needs besides the flags: the peers in DNS, and the address from which this machine
- * reaches the cluster that it joins.
+ * Looks up what the configuration needs besides the flags: the peers in DNS, and this machine's address. A server waits
+ * for that address before it opens a port.
  */
 
-import { createSocket } from 'node:dgram';
-import type { LookupAddress } from 'node:dns';
-import { isIPv6 } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import { isIPv4 } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { readAddresses } from '@understudy/cluster/internal/directory';
 import { ConfigError } from '@understudy/data-dir';
-import { ownHostsAmong } from '@understudy/data-dir/internal/cluster-dir';
-import { systemNames } from '../net/dns/names.js';
+import { type Disk, systemDisk } from '@understudy/store';
+import { inUrl, networkAddresses } from '../net/address-kinds.js';
+import { type AddressChoice, chooseAddress, LATE_NETWORK_MS } from './address-choice.js';
+import { type AddressQuestion, addressFacts, localAddressFor, usableHostsAmong } from './address-facts.js';
 import { isDnsBootstrap } from './bootstrap-flags.js';
-import { givenPeerUrl, hostsIn } from './cluster-dir-options.js';
+import { givenPeerUrl, hostsIn, listedUrls } from './cluster-dir-options.js';
 import type { ParsedFlags } from './command-line.js';
 import { optionsOfFlags } from './flag-options.js';
+import { processSettings } from './process-settings.js';
 import type { ServerOptions } from './server-options.js';
 import { lookUpPeers, srvFlags, whyNoPeers } from './srv-discovery.js';
+import { urlsOf } from './url-flags.js';
 
 export interface DiscoveredHosts {
   /** Peer URLs found by `--discovery-srv`, in their order; they are used in place of `--join`. */
@@ -24,13 +27,24 @@ export interface DiscoveredHosts {
   readonly ownHost: string | null;
 }
 
+interface WaitOptions {
+  /** After this long, any address is taken. */
+  readonly patienceMs: number;
+  /** Called with each new reason to wait. */
+  readonly onWait?: (text: string) => void;
+  readonly disk?: Disk | undefined;
+}
+
 export const NO_HOSTS: DiscoveredHosts = { peers: [], ownHost: null };
 
-/** Throws ConfigError if `--discovery-srv` finds no peers. */
+const NO_ADDRESSES = { present: [], former: [] };
+const RETRY_MS = 500;
+
+/** Does not wait for the network. Throws ConfigError if `--discovery-srv` finds no peers. */
 export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts> {
   const options = optionsOfFlags(flags);
   const srv = srvFlags(options);
-  if (srv === null) return findOwnHost(options);
+  if (srv === null) return findOwnHost(options, { patienceMs: 0 });
   const answer = await lookUpPeers(srv);
   const [first] = answer.urls;
   if (first === undefined) throw ConfigError.forFlag('discovery-srv', whyNoPeers(srv, answer));
@@ -38,73 +52,78 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
 }
 
 /**
- * Like `discoverHosts`, but tolerates DNS failures. It returns no peers: the server waits for them at bootstrap. The
- * records are looked up here only if the flags leave this machine's address open.
+ * Waits for this machine's address, if the flags leave it open. It returns no peers: the server waits for them at
+ * bootstrap. Throws ConfigError.
  */
-export async function findOwnHost(options: ServerOptions): Promise<DiscoveredHosts> {
-  if (options.clusterDir !== undefined) return { peers: [], ownHost: await hostInClusterDir(options) };
-  const srv = srvFlags(options);
-  if (srv === null && !isDnsBootstrap(options)) {
-    return { peers: [], ownHost: await localAddressFor(options.join?.[0] ?? '') };
+export async function findOwnHost(options: ServerOptions, wait: WaitOptions): Promise<DiscoveredHosts> {
+  const { onWait, disk = systemDisk } = wait;
+  const hasPeerUrl = givenPeerUrl(options) !== undefined;
+  if ((options.clusterDir ?? options.join ?? options.discoverySrv) === undefined) return NO_HOSTS;
+  if (hasPeerUrl && options.clusterDir !== undefined) return NO_HOSTS;
+  if (hasPeerUrl && options.listenClientUrls !== undefined) {
+    const [first] = urlsOf(options.join, 'join') ?? [];
+    if (first === undefined || findsPeersByName(options)) return NO_HOSTS;
+    // Only a further peer URL with a wildcard could need the address, so nothing waits for it.
+    return { peers: [], ownHost: await localAddressFor(first) };
   }
-  const hasAddress =
-    options.initialAdvertisePeerUrls !== undefined ||
-    options.listenPeerUrls?.some((url) => /\/\/(?!0\.0\.0\.0|\[::\])/.test(url)) === true;
-  if (options.listenClientUrls !== undefined && hasAddress) return NO_HOSTS;
+  // The start explains a directory that cannot be read.
+  const addresses = hasPeerUrl
+    ? NO_ADDRESSES
+    : await readAddresses(processSettings(options).dataDir, disk).catch(() => NO_ADDRESSES);
+  // A member that the others can reach must not wait for ever for the names of an outdated `--join`.
+  const patienceMs = hasPeerUrl ? Math.min(wait.patienceMs, LATE_NETWORK_MS) : wait.patienceMs;
+  const startMs = performance.now();
+  for (let lastReason = ''; ; await sleep(RETRY_MS)) {
+    const waitedMs = performance.now() - startMs;
+    const question = { ...(await questionOf(options)), addresses };
+    const choice = await lookOnce(options, question, waitedMs >= LATE_NETWORK_MS);
+    if ('host' in choice) return { peers: [], ownHost: choice.host };
+    if (waitedMs >= patienceMs) return { peers: [], ownHost: await lastResort(question, choice.waitsFor) };
+    if (choice.waitsFor !== lastReason) onWait?.(`waiting for the network: ${choice.waitsFor}`);
+    lastReason = choice.waitsFor;
+  }
+}
+
+async function questionOf(options: ServerOptions): Promise<Omit<AddressQuestion, 'addresses'>> {
+  const join = urlsOf(options.join, 'join');
+  if (options.clusterDir !== undefined) {
+    const machines = hostsIn(options.machines, 'machines');
+    return { rule: 'folder', machines, peerUrls: join ?? listedUrls(options) };
+  }
+  const srv = srvFlags(options);
+  const rule = findsPeersByName(options) || givenPeerUrl(options) !== undefined ? 'any-route' : 'join';
+  return { rule, machines: [], peerUrls: srv === null ? (join ?? []) : (await lookUpPeers(srv)).urls };
+}
+
+/** A listed machine goes by its entry, whatever it has stored. */
+async function lookOnce(options: ServerOptions, question: AddressQuestion, isOverdue: boolean): Promise<AddressChoice> {
+  const own = await usableHostsAmong(question.machines);
+  if (own.length > 1) {
+    const remedy = 'correct the list, or give --initial-advertise-peer-urls';
+    throw ConfigError.forFlag('machines', `${own.join(' and ')} all lead to this machine; ${remedy}`);
+  }
+  if (own[0] !== undefined) return { host: own[0] };
+  const choice = chooseAddress(await addressFacts(question), isOverdue);
   // The first machine may start before its name has any record.
-  const [first = ''] = srv === null ? (options.join ?? []) : (await lookUpPeers(srv)).urls;
-  return { peers: [], ownHost: (await localAddressFor(first)) ?? firstNetworkAddress() };
+  const host = 'waitsFor' in choice && findsPeersByName(options) ? firstNetworkAddress() : null;
+  return host === null ? choice : { host };
 }
 
-export async function discoverOwnHost(flags: ParsedFlags): Promise<DiscoveredHosts> {
-  return findOwnHost(optionsOfFlags(flags));
+/** Null stands for `localhost`. A folder does not allow that, so it throws ConfigError. */
+async function lastResort({ rule, peerUrls }: AddressQuestion, reason: string): Promise<string | null> {
+  const route = (await Promise.all(peerUrls.map(localAddressFor))).find((one) => one !== null) ?? null;
+  if (rule !== 'folder') return route;
+  const host = route ?? firstNetworkAddress();
+  if (host === null) throw ConfigError.forFlag('machines', reason);
+  return host;
 }
 
-/** A listed machine goes by its entry, and any other by the address from which it reaches the list. Throws ConfigError. */
-async function hostInClusterDir(options: ServerOptions): Promise<string | null> {
-  if (givenPeerUrl(options) !== undefined) return null;
-  const hosts = hostsIn(options.machines, 'machines');
-  const own = await ownHostsAmong(hosts);
-  const remedy = 'correct the list, or give --initial-advertise-peer-urls';
-  if (own.length > 1) throw ConfigError.forFlag('machines', `${own.join(' and ')} all lead to this machine; ${remedy}`);
-  if (own[0] !== undefined) return own[0];
-  const routes = await Promise.all((options.join ?? hosts.map((host) => `https://${host}`)).map(localAddressFor));
-  // A member needs no list, so it still starts when the listed names are gone.
-  const address = routes.find((one) => one !== null) ?? firstNetworkAddress();
-  if (address === null)
-    throw ConfigError.forFlag('machines', `this machine has no route to ${hosts.join(', ')}; ${remedy}`);
-  return address;
+function findsPeersByName(options: ServerOptions): boolean {
+  return options.clusterDir === undefined && (options.discoverySrv !== undefined || isDnsBootstrap(options));
 }
 
 function firstNetworkAddress(): string | null {
-  const all = Object.values(networkInterfaces()).flat();
-  return all.find((one) => one?.family === 'IPv4' && !one.internal)?.address ?? null;
-}
-
-/** The local address from which the system would send to `url`; nothing is sent. Null if there is no route. */
-export async function localAddressFor(url: string): Promise<string | null> {
-  if (!URL.canParse(url)) return null;
-  const { hostname, port } = new URL(url);
-  try {
-    const [{ address, family }] = (await systemNames.addresses(hostname.replace(/^\[|\]$/g, ''))) as [LookupAddress];
-    const own = await sendingAddress(address, family, Number(port || 80));
-    return isIPv6(own) ? `[${own}]` : own;
-  } catch {
-    // No such host, or no route to it: the code that connects to it reports that.
-    return null;
-  }
-}
-
-function sendingAddress(address: string, family: number, port: number): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const socket = createSocket(family === 6 ? 'udp6' : 'udp4');
-    socket.once('error', (error) => {
-      socket.close();
-      reject(error);
-    });
-    socket.connect(port, address, () => {
-      resolve(socket.address().address);
-      socket.close();
-    });
-  });
+  const all = networkAddresses();
+  const first = all.find((address) => isIPv4(address)) ?? all[0];
+  return first === undefined ? null : inUrl(first);
 }

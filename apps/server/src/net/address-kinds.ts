@@ -1,6 +1,7 @@
 /** What the host of a URL says about who can reach it. The URLs are canonical; a unix socket has no host. */
 
-import { networkInterfaces } from 'node:os';
+import { isIPv6 } from 'node:net';
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { hostOf, isWildcard } from '@understudy/cluster/internal/peers';
 
 export function isLoopback(url: string): boolean {
@@ -15,12 +16,22 @@ export function isLocalOnly(url: string): boolean {
 /** The host is loopback or the address of an interface. False for other names. */
 export function isOfThisMachine(url: string): boolean {
   const host = hostOf(url);
-  return isLocalOnly(url) || interfaceAddresses().includes(host);
+  return isLocalOnly(url) || interfaceAddresses().some(({ address }) => address === host);
 }
 
-function interfaceAddresses(): string[] {
+/** This machine's addresses at which others can call it. */
+export function networkAddresses(): string[] {
+  return interfaceAddresses().flatMap(({ address, internal }) => (internal || /^fe80:/.test(address) ? [] : address));
+}
+
+/** An IP address as it is written in a URL. */
+export function inUrl(address: string): string {
+  return isIPv6(address) ? `[${address}]` : address;
+}
+
+export function interfaceAddresses(): NetworkInterfaceInfo[] {
   try {
-    return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address));
+    return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
   } catch {
     // A sandbox may forbid the question, as systemd does without AF_NETLINK.
     return [];

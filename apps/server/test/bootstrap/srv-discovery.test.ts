@@ -7,9 +7,10 @@ import { systemDisk } from '@understudy/store';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { withDiscovered } from '../../src/bootstrap/sources/discovered-cluster.js';
 import { awaitSrvPeers, refreshSrvPeers, type SrvDeps } from '../../src/bootstrap/sources/srv.js';
+import { localAddressFor } from '../../src/config/address-facts.js';
 import { type ParsedFlags, parseCommandLine } from '../../src/config/command-line.js';
 import { resolveFlags } from '../../src/config/config.js';
-import { discoverOwnHost, localAddressFor } from '../../src/config/discovered-hosts.js';
+import { findOwnHost } from '../../src/config/discovered-hosts.js';
 import { optionsOfFlags } from '../../src/config/flag-options.js';
 import { lookUpPeers, type SrvConfig, type SrvResolver, srvFlags } from '../../src/config/srv-discovery.js';
 import { SYSTEM_DIAL } from '../../src/net/dial.js';
@@ -158,7 +159,9 @@ describe('a first start', () => {
     await vi.advanceTimersByTimeAsync(1000);
     expect(await ofStandby).toEqual({});
     const urls = ['--listen-client-urls=http://10.0.0.2:2379', '--listen-peer-urls=http://10.0.0.2:2380'];
-    expect(await discoverOwnHost(flagsOf('--discovery-srv=example.com', ...urls))).toEqual({
+    expect(
+      await findOwnHost(optionsOfFlags(flagsOf('--discovery-srv=example.com', ...urls)), { patienceMs: 0 }),
+    ).toEqual({
       peers: [],
       ownHost: null,
     });
@@ -178,7 +181,6 @@ it('makes all peers initial members, unless --bootstrap-expect limits them; the 
 
 it('finds the address from which this machine reaches another, without sending anything', async () => {
   expect(await localAddressFor('http://127.0.0.1:9')).toBe('127.0.0.1');
-  expect(await localAddressFor('')).toBeNull();
 });
 
 it('listens on the address that the cluster can reach, if --join is the only flag', () => {

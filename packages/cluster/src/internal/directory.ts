@@ -20,5 +20,6 @@ export { batchesAfter } from '../directory/log-batches.js';
 export { recoverMember, rehearseRecovery } from '../directory/recover-member.js';
 export { createMember } from '../directory/replace-member.js';
 export { readStandbyInfo } from '../directory/standby-info.js';
+export { readAddresses } from '../identity/address-file.js';
 export type { KeptData } from '../identity/set-aside-data.js';
 export { DirectoryError } from '../runtime/errors.js';
