@@ -9,4 +9,4 @@ it('the setups use every security flag that takes a file or a list', () => {
   expect(wanted.map(({ name }) => name).filter((name) => !used.includes(name))).toEqual([]);
 });
 
-describeForgottenFlags('standby', 'client certificates');
+describeForgottenFlags('standby', { 'client certificates': 'all cases', 'a cluster folder': 'right settings' });

@@ -79,7 +79,7 @@ async function intrusions(cluster: SecuredCluster, { server }: Machine, setup: S
   return (await Promise.all([...reads, ...entries])).flat();
 }
 
-function describeSlips(setup: Setup, role: Role): void {
+function describeSlips(setup: Setup, role: Role, slipTags: string[]): void {
   const own = role === 'standby-only' ? { role } : {};
   const isStandby = role === 'standby' || role === 'standby-only';
   let cluster: SecuredCluster;
@@ -100,7 +100,7 @@ function describeSlips(setup: Setup, role: Role): void {
     await expect.poll(async () => (await cluster.status()).security).toMatchObject({ unchecked: 0, exposed: 0 });
   });
 
-  it.each(slipsOf(setup, role))('with %s, is no silent way in', async (_title, changes) => {
+  it.each(slipsOf(setup, role))('with %s, is no silent way in', { tags: slipTags }, async (_title, changes) => {
     const { third } = cluster;
     await third.stop();
     // The problem of the previous row must not pass for this one's.
@@ -121,12 +121,12 @@ function describeSlips(setup: Setup, role: Role): void {
   });
 }
 
-/** Each role has a file of its own, so that they run side by side. `npm test` runs only `quickSetup`. */
-export function describeForgottenFlags(role: Role, quickSetup?: string): void {
+/** Each role has a file of its own, so that they run side by side. `npm test` runs only the setups in `quick`. */
+export function describeForgottenFlags(role: Role, quick: Record<string, 'all cases' | 'right settings'> = {}): void {
   for (const [name, setup] of Object.entries(SETUPS)) {
-    const tags = name === quickSetup ? [] : ['slow'];
+    const tags = name in quick ? [] : ['slow'];
     describe.skipIf(lacks('openssl'))(`in a cluster with ${name}, a ${role}`, { tags }, () =>
-      describeSlips(setup, role),
+      describeSlips(setup, role, quick[name] === 'right settings' ? ['slow'] : []),
     );
   }
 }
