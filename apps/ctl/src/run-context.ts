@@ -82,7 +82,17 @@ function namingEndpoints(error: unknown, { endpoints, hasEndpoints, clusterDir }
     clusterDir !== undefined && !hasEndpoints
       ? `check that all voters are running, that the folder "${clusterDir}" is a current copy of theirs and not that of another cluster, and that its list "machines" names one of them (now ${endpoints.join()})`
       : `check that the servers are running, and check --endpoints (now ${endpoints.join()})`;
-  return new CtlError(exitCodeOf(error), `${describeError(error)}; ${advice}`, { cause: error });
+  const text = `${describeError(error)}; ${isOutOfDate(error) ? CHECK_CLOCKS : advice}`;
+  return new CtlError(exitCodeOf(error), text, { cause: error });
+}
+
+const CHECK_CLOCKS = "check the clocks of this machine and of the servers, and the dates of the servers' certificates";
+
+/** Whether the cause is a certificate that is not valid now, by this machine's clock. */
+function isOutOfDate(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const { code, cause } = error as NodeJS.ErrnoException;
+  return code === 'CERT_NOT_YET_VALID' || code === 'CERT_HAS_EXPIRED' || isOutOfDate(cause);
 }
 
 const DIAGNOSIS_MS = 500;

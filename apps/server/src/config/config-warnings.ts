@@ -1,4 +1,5 @@
 /** Settings that are valid, but probably not what the operator meant. */
+import { constants, readFile, stat } from 'node:fs/promises';
 import { usesTls } from '../net/address-kinds.js';
 import { addressWarnings } from './address-warnings.js';
 import { LIST_HEADER, lacksListHeader } from './cluster-secret.js';
@@ -11,7 +12,38 @@ interface ConfigWarning {
 
 /** Never rejects. */
 export async function configWarnings(config: Config): Promise<ConfigWarning[]> {
-  return [...secretWarnings(config), ...tlsWarnings(config), ...(await addressWarnings(config))];
+  return [
+    ...secretWarnings(config),
+    ...tlsWarnings(config),
+    ...(await folderWarnings(config)),
+    ...(await addressWarnings(config)),
+  ];
+}
+
+async function folderWarnings({ clusterDir }: Config): Promise<ConfigWarning[]> {
+  if (clusterDir === undefined) return [];
+  const { caFile, secretFiles } = clusterDir;
+  const warnings: ConfigWarning[] = [];
+  for (const file of secretFiles) {
+    if (!(await isReadableByAll(file))) continue;
+    warnings.push({
+      code: 'readable-secret',
+      text: `${file} is a secret, but its mode lets every user read it; change the mode to 600`,
+    });
+  }
+  if ((await readFile(caFile, 'utf8').catch(() => '')).includes('----------BEGIN')) {
+    warnings.push({
+      code: 'joined-certificates',
+      text: `a certificate in ${caFile} begins on the last line of another, so etcdctl and other clients trust neither; put a line break between them`,
+    });
+  }
+  return warnings;
+}
+
+/** Windows has no such mode. */
+async function isReadableByAll(file: string): Promise<boolean> {
+  const stats = await stat(file).catch(() => null);
+  return process.platform !== 'win32' && stats?.isFile() === true && (stats.mode & constants.S_IROTH) !== 0;
 }
 
 /** A certificate alone encrypts no port: its URL must have https. */

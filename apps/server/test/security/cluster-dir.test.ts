@@ -3,6 +3,7 @@ import { randomInt, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import {
   appendFileSync,
+  chmodSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -18,10 +19,11 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { lacks, waitUntil } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ctl } from '../../../ctl/test/ctl-output.js';
 import { parseCommandLine } from '../../src/config/command-line.js';
 import { type Config, resolveFlags } from '../../src/config/config.js';
+import { configWarnings } from '../../src/config/config-warnings.js';
 import type { ListeningServer } from '../../src/running-server.js';
 import type { StartOptions } from '../../src/start-options.js';
 import { startServer } from '../../src/start-server.js';
@@ -59,6 +61,21 @@ describe('ctl init', () => {
     const before = contentOf(folder);
     await expect(ctl('init', folder, '--machines=a')).rejects.toThrow(/ca.key exists/);
     expect(contentOf(folder)).toEqual(before);
+  });
+
+  it('makes secrets that cannot be guessed', async () => {
+    const folders = [await init(), await init()];
+    for (const [name, pattern] of [
+      ['root.password', /^[0-9a-f]{32}$/m],
+      ['backup.key', /^[0-9a-f]{64}$/m],
+      ['understudy.yaml', /(?<=^initial-cluster-token: )[0-9a-f]{16}$/m],
+    ] as const) {
+      const [one = '', other = ''] = folders.map(
+        (folder) => pattern.exec(readFileSync(join(folder, name), 'utf8'))?.[0],
+      );
+      // Random digits differ at 15 of 16 places. Padding, or a fixed part, differs at none.
+      expect([...one].filter((digit, at) => digit !== other[at]).length, name).toBeGreaterThan(one.length / 3);
+    }
   });
 
   it.each([
@@ -127,6 +144,30 @@ describe('the settings of a cluster folder', () => {
     },
   );
 
+  it.skipIf(process.platform === 'win32').each(['ca.key', 'root.password', 'backup.key'])(
+    'draw a warning if every user may read %s',
+    async (name) => {
+      const folder = await init('127.0.0.1');
+      expect(await configWarnings(configOf(folder, '127.0.0.1'))).toEqual([]);
+      chmodSync(join(folder, name), 0o644);
+      expect(await configWarnings(configOf(folder, '127.0.0.1'))).toEqual([
+        { code: 'readable-secret', text: expect.stringContaining(name) },
+      ]);
+    },
+  );
+
+  it('draw a warning if a second CA was appended to a file without a final newline', async () => {
+    const [folder, fresh] = [await init('127.0.0.1'), await init()];
+    const [old, next] = [folder, fresh].map((one) => readFileSync(join(one, 'ca.crt'), 'utf8').trimEnd());
+    for (const [between, codes] of [
+      ['', ['joined-certificates']],
+      ['\n', []],
+    ] as const) {
+      writeFileSync(join(folder, 'ca.crt'), `${old}${between}${next}`);
+      expect((await configWarnings(configOf(folder, '127.0.0.1'))).map(({ code }) => code)).toEqual(codes);
+    }
+  });
+
   it('are refused if the file was cut off before the login', async () => {
     const file = join(await init(), 'understudy.yaml');
     writeFileSync(file, readFileSync(file, 'utf8').replace(/require-auth.*/s, ''));
@@ -194,6 +235,26 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
     await expect.poll(() => ctl(`--cluster-dir=${folder}`, 'status')).toContain('have one name: n2');
   });
 
+  it('is named in the status if it stands by with another backup key', { tags: ['slow'] }, async () => {
+    const backupUrl = `file://${join(root, 'backups')}`;
+    const own = await init(`${network}.11`, `--backup-url=${backupUrl}`);
+    await start(11, { clusterDir: own });
+    await (await start(12, { clusterDir: own, backupKeyFile: join(folder, 'backup.key') })).joined;
+    await (await start(13, { clusterDir: own })).joined;
+    const named = async () =>
+      (await ctl(`--cluster-dir=${own}`, 'status').catch(String)).match(/\w+(?= has another backup key)/g);
+    await expect.poll(async () => new Set(await named())).toEqual(new Set(['n12']));
+  });
+
+  it("is reached by ctl if its settings have etcd's section for TLS, and a closing ---", async () => {
+    const clusterDir = await init(`${network}.31`, '--kubernetes');
+    const file = join(clusterDir, 'understudy.yaml');
+    const settings = readFileSync(file, 'utf8').replace(/^trusted-ca-file/m, 'client-transport-security:\n  $&');
+    writeFileSync(file, `${settings}---\n`);
+    await (await start(31, { clusterDir })).joined;
+    expect(await ctl(`--cluster-dir=${clusterDir}`, 'put', 'a', 'b')).toContain('OK');
+  });
+
   it('refuses the data of an earlier trial, and leaves it as it is', async () => {
     const dataDir = join(root, 'n4');
     const trials = [
@@ -244,6 +305,30 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
     const waiting = await start(7, { clusterDir: outdated, logger, logLevel: 'warn' });
     await expect.poll(() => warnings.join()).toContain('copy the current folder to this machine');
     await waiting.stop();
+  });
+
+  it('blames a wrong clock, and not the list or the CA', { tags: ['slow'] }, async () => {
+    const clusterDir = await init(`${network}.21`);
+    // Only certificates are issued by this clock. OpenSSL verifies them by the system's.
+    const now = Date.now;
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + 3 * 86_400_000);
+    onTestFinished(() => clock.mockRestore());
+    const ahead = await start(21, { clusterDir });
+    const refusal = await ctl(
+      `--cluster-dir=${clusterDir}`,
+      '--dial-timeout=500ms',
+      '--command-timeout=500ms',
+      'get',
+      'a',
+    ).catch(String);
+    expect(refusal).toMatch(/not yet valid\)?; check the clocks/);
+    const warnings: string[] = [];
+    const note = (_fields: object, text: string): void => void warnings.push(text);
+    const logger = { debug: note, info: note, warn: note, error: note };
+    const waiting = await start(22, { clusterDir, logger, logLevel: 'warn' });
+    await expect.poll(() => warnings.join()).toContain('correct the clock');
+    expect(warnings.join()).not.toContain('"machines"');
+    await Promise.all([waiting.stop(), ahead.stop()]);
   });
 
   it('renews its certificate in time, even if its folder is gone', { tags: ['slow'] }, async () => {
