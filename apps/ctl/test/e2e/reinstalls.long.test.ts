@@ -17,7 +17,7 @@ const READY = /ready to serve client requests/;
 const CALLED = /n\d at https:\S+ calls as a member of cluster \w{16}.*correct \S+machines.*stop that cluster/;
 const WAITS =
   /calls as a member|they never had one|no member of a cluster answers|waiting for (a )?cluster|this standby waits/;
-/** The manual promises a bootstrap 4 s after the last machine has started, and 15 s after the last call. */
+/** The manual promises a bootstrap about 4 s after the last machine has started, and 15 s after the last call. */
 const FIRST_START_MS = 4000;
 const AFTER_CALLS_MS = 15_000;
 

@@ -8,7 +8,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 /** Each member calls at this interval. */
 export const CALL_INTERVAL_MS = 1000;
 /** An empty machine listens so long for a first call. It delays every bootstrap. */
-export const FIRST_CALL_MS = 4000;
+export const FIRST_CALL_MS = 3500;
 /** It waits so long for a further call, which covers a restart of the callers. */
 export const NEXT_CALL_MS = 15_000;
 /** A longer gap between two probes may be a pause of the process, in which it heard nothing. */

@@ -3,8 +3,9 @@
  * reinstalled machines there bootstrap no second cluster. Every member calls, so the calls outlast an election, a lost
  * quorum, and a leader with another list or release. The answers change nothing but the status, and nothing is logged.
  */
+import { Agent } from 'node:https';
 import type { Registrar } from '@understudy/cluster/internal/ladder';
-import { survey } from '@understudy/cluster/internal/peers';
+import { destinationsOf, survey } from '@understudy/cluster/internal/peers';
 import { formatId } from '@understudy/cluster/internal/tables';
 import type { ClusterView, Problem } from '@understudy/membership';
 import { machineListProblems } from '@understudy/membership/internal';
@@ -32,11 +33,28 @@ export function callListedMachines(deps: Deps, registrar: Registrar): ListedMach
   /** The peer URL of the machine that has last answered at a listed one. They differ if only one has a name. */
   const answeredBy = new Map<string, string>();
 
+  /** A TLS handshake costs far more than a call. A name that has moved gets another agent, and so a new connection. */
+  const agents = new Map<string, Agent>();
+
   async function call(url: string): Promise<void> {
-    const [answer] = await survey([url], { ...peerPort.dial, headers });
+    const { dial } = peerPort;
+    const found = await destinationsOf(url, dial).catch(() => null);
+    if (found === null) return;
+    const addresses = found
+      .map(({ address }) => address?.address)
+      .sort()
+      .join();
+    const agent = agents.get(addresses) ?? new Agent({ keepAlive: true, maxCachedSessions: 0 });
+    agents.set(addresses, agent);
+    const [answer] = await survey([url], { ...dial, headers, agent });
     if (answer?.machine !== undefined) answeredBy.set(url, answer.machine.peerUrl);
   }
 
+  tasks.add({
+    stop() {
+      for (const agent of agents.values()) agent.destroy();
+    },
+  });
   tasks.every(CALL_INTERVAL_MS, () => {
     void list.refresh();
     for (const url of list.urls) listedUrls.add(url);

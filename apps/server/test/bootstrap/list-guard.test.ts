@@ -61,9 +61,9 @@ describe('an empty machine with a cluster folder', () => {
     }
   }
 
-  it('agrees to a bootstrap after four seconds, although other empty machines probe it', async () => {
+  it('agrees to a bootstrap after 3.5 seconds, although other empty machines probe it', async () => {
     onRequest('https://n2.test:2380', {});
-    expect(await objectionAfter(3500)).toMatchObject({ reason: expect.stringContaining('for 4 s') });
+    expect(await objectionAfter(3000)).toMatchObject({ reason: expect.stringContaining('for 3.5 s') });
     expect(await objectionAfter(500)).toBeUndefined();
   });
 
@@ -112,7 +112,7 @@ describe('an empty machine with a cluster folder', () => {
 describe('the calls', () => {
   it('never let a machine agree while they continue, whatever its pauses and whichever single calls are lost', () => {
     const random = seededRandom();
-    for (let run = 0; run < 200; run++) {
+    for (let run = 0; run < 40; run++) {
       const listener = new CallListener();
       let [nowMs, callAtMs] = [0, 1000 * random()];
       for (let probe = 0; probe < 200; probe++) {

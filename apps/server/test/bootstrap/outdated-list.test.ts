@@ -67,6 +67,14 @@ describe.runIf(HAS_OWN_HOST)('an empty listed machine', () => {
     await expect.poll(() => ctlAt(1, 'status')).not.toContain('no majority');
   });
 
+  it('is called again after its own restart', async () => {
+    for (let starts = 0; starts < 2; starts++) {
+      const empty = await start(2);
+      await expect.poll(() => empty.whyNotReady()).toContain('calls as a member');
+      await empty.stop();
+    }
+  });
+
   it('bootstraps if its folder has another CA, and the caller logs nothing', { tags: ['slow'] }, async () => {
     await ctl('init', join(root, 'other'), `--machines=${network}.2`);
     warnings = [];

@@ -1,4 +1,5 @@
 /** How this machine connects to others. */
+import type { Agent } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { Connect } from '@understudy/transport-ws';
@@ -23,6 +24,8 @@ export interface Dial {
   readonly caller?: string;
   /** Further headers for the requests of `survey`. */
   readonly headers?: Readonly<Record<string, string>>;
+  /** Keeps https connections on the system's network between requests. Without it, each request has its own. */
+  readonly agent?: Agent;
   /** For a host with client ports: the peer URLs that the one at `url` names. Never rejects. */
   readonly locate?: (url: string, dial: Dial, timeoutMs: number) => Promise<string[]>;
 }

@@ -11,7 +11,7 @@ const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 export interface FetchOptions {
   /** The timeout, which excludes the DNS lookup. */
   readonly timeoutMs: number;
-  readonly dial: Pick<Dial, 'connect' | 'lookup'> & { readonly tls: Partial<DialTls> | undefined };
+  readonly dial: Pick<Dial, 'connect' | 'lookup' | 'agent'> & { readonly tls: Partial<DialTls> | undefined };
   /** Default: POST with a body, else GET. */
   readonly method?: string;
   readonly body?: string;
@@ -66,16 +66,18 @@ async function ask(url: URL, options: FetchOptions, signal: AbortSignal): Promis
 
 function send(
   url: URL,
-  { body, method = body === undefined ? 'GET' : 'POST', headers = {}, dial: { connect, lookup, tls } }: FetchOptions,
+  { body, method = body === undefined ? 'GET' : 'POST', headers = {}, dial }: FetchOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
+  const { connect, lookup, tls } = dial;
+  const agent = (url.protocol === 'https:' && dial.agent) || false;
   return new Promise((resolve, reject) => {
     const options = {
       method,
       headers,
       signal,
       lookup,
-      ...(connect === undefined ? { agent: false } : { createConnection: connect }),
+      ...(connect === undefined ? { agent } : { createConnection: connect }),
     };
     const request =
       url.protocol === 'https:'
