@@ -430,6 +430,15 @@ describe('the client port of a standby, over HTTP/2', () => {
     expect([answer.headers[':status'], answer.body]).toEqual([200, '{}']);
   });
 
+  it('answers a JSON call with UNAVAILABLE and the reason if the member is gone', async () => {
+    const standbyUrl = await standby('forward', [`http://127.0.0.1:${(await freePorts(1))[0]}`]);
+    const { headers, body } = await ask(standbyUrl, { ':method': 'POST', ':path': '/v3/kv/put' }, '{}');
+    expect([headers[':status'], JSON.parse(body)]).toMatchObject([
+      503,
+      { code: 14, message: expect.stringMatching(/no member/) },
+    ]);
+  });
+
   it('redirects other requests', async () => {
     const standbyUrl = await standby('auto', ['http://leader:2379']);
     const { headers } = await ask(standbyUrl, { ':method': 'GET', ':path': '/health?x=1' });

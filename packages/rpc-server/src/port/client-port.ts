@@ -244,7 +244,6 @@ export class ClientPort {
       return;
     }
     request.resume();
-    if (!answerProbe(this.#starting, request, response))
-      answerUnavailable(request, response, this.#waitsFor, 'not-applied');
+    if (!answerProbe(this.#starting, request, response)) answerUnavailable(request, response, this.#waitsFor);
   }
 }

@@ -63,7 +63,7 @@ export function forwardRequest(
   const dial = (target: URL, end: DialEnd): ClientRequest => passOn(request, response, target, tls, options, end);
   const dialling = dialStaggered(targets, dial, () => {
     request.resume();
-    answerUnavailable(request, response, whyNotForwarded(options), 'not-applied');
+    answerUnavailable(request, response, whyNotForwarded(options));
   });
   response.on('close', dialling.destroy);
 }
@@ -105,7 +105,7 @@ function passOn(
     }
     // An answer that has begun reports its own error, and may be complete although the request is not.
     if (!response.headersSent)
-      answerUnavailable(request, response, `the member at ${target.host} does not answer: ${error.message}`, 'unknown');
+      answerUnavailable(request, response, `the member at ${target.host} does not answer: ${error.message}`);
   });
   return onward;
 }

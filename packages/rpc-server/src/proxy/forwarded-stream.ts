@@ -9,6 +9,7 @@ import { isGrpcContentType, isGrpcRequest } from '../grpc/grpc-request.js';
 import { refusalToKeep } from '../grpc/unread-answers.js';
 import { corsHeaders } from '../http/admit-request.js';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
+import { unavailableBody } from '../http/unavailable.js';
 import { encodeFields } from '../http2/hpack-encoder.js';
 import type { ClientRequest, FieldSink, Http2Client } from '../http2/http2-client.js';
 import { ErrorCode } from '../http2/http2-errors.js';
@@ -24,7 +25,7 @@ export interface StreamOwner {
   throttle(): void;
 }
 
-const HTTP_UNAVAILABLE = { ':status': '503', 'retry-after': '1', 'content-length': '0' };
+const HTTP_UNAVAILABLE = { ':status': '503', 'retry-after': '1', 'x-content-type-options': 'nosniff' };
 
 export class ForwardedStream implements ClientRequest {
   /** How far the answer has been forwarded; null if the request is not gRPC. */
@@ -66,7 +67,16 @@ export class ForwardedStream implements ClientRequest {
     if (this.#messages !== null) {
       failAnswer(stream, { code: StatusCode.UNAVAILABLE, text: `etcdserver: ${text}` }, this.#messages.isWithinMessage);
     } else if (stream.headersSent) stream.reset();
-    else this.#sendHeaders(HTTP_UNAVAILABLE, true);
+    else this.#answerUnavailable(text);
+  }
+
+  #answerUnavailable(text: string): void {
+    const { contentType, body } = unavailableBody(this.path, text);
+    const isHead = this.method === 'HEAD';
+    this.#sendHeaders({ ...HTTP_UNAVAILABLE, 'content-type': contentType }, isHead);
+    if (isHead) return;
+    this.#stream.sendData(Buffer.from(body));
+    this.#stream.end();
   }
 
   // ---- the request ----

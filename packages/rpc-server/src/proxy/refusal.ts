@@ -37,7 +37,7 @@ export async function refuseRequest(
   request.resume();
   const { status, text, headers } = await refusalOf(deps, request);
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-  if (status === 503) answerUnavailable(request, response, text, 'not-applied');
+  if (status === 503) answerUnavailable(request, response, text);
   else answerText(response, status, text);
 }
 
