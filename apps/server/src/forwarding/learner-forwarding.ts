@@ -102,7 +102,8 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     if (record !== undefined) return this.#isBehindReport && this.#reportedSelf?.isLearner === true;
     if (hasLeft(this.#member.id, this.#member.state)) return this.#isLeaving;
     const self = this.#reportedSelf;
-    return self?.isLearner === true && self.registration !== '';
+    // The report of an earlier release shows only whether the learner is an activated standby.
+    return self?.isLearner === true && (forwardsAsLearner(self) || self.registration !== '');
   }
 
   get votes(): boolean {

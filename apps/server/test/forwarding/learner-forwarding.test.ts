@@ -145,6 +145,28 @@ describe('a learner that the automation made', { timeout: 90_000 }, () => {
   });
 });
 
+it.each([
+  ['a standby', true],
+  ['a new machine', false],
+])('%s that is added as a spare learner forwards during its first copy', { timeout: 90_000 }, async (_, stoodBy) => {
+  const flags = [`--policy=${QUICK_POLICY} activeSize=1`, '--learner-bytes-per-second=65536'];
+  const leader = await machines.start('n1', ...flags);
+  const direct = clientOf(leader);
+  for (let key = 0; key < 20; key += 1) await direct.put(`big${key}`, 'x'.repeat(1_000_000));
+  await direct.put('last', 'value');
+  const machine = await machines.add('s');
+  const start = () => machine.start(`--join=${leader.clientUrl}`);
+  if (stoodBy) await (await start()).server.joined;
+  const spare = { peerURLs: [machine.peerUrl], role: 'LEARNER', promote: 'failover' };
+  expect(await jsonCall(leader.clientUrl, '/understudy/v1/member/add', spare)).toMatchObject({ status: 200 });
+  if (!stoodBy) await start();
+  await waitUntil('it is a member', () => machine.server.mode === 'peer');
+  expect(await grpcPut(grpcTo(machine))).toBe('');
+  const read = await jsonCall(machine.clientUrl, '/v3/kv/range', { key: base64('last') });
+  expect(read.body).toMatchObject({ header: { member_id: `${leader.server.memberId}` }, count: '1' });
+  expect(await isReady(machine)).toBe(false);
+});
+
 it("a standby's clients write on after an operator has demoted their member", {
   timeout: 90_000,
   tags: ['slow'],

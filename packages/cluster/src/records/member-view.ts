@@ -1,7 +1,7 @@
 /** A member as reported to others: fields of its record, and its role in the Raft configuration. */
 import type { ConfState } from '@understudy/raft-core';
 import { formatId } from './member-id.js';
-import type { Incarnation, MemberRecord } from './member-record.js';
+import type { Incarnation, MemberPromotion, MemberRecord } from './member-record.js';
 
 export interface MemberView {
   /** Hexadecimal. */
@@ -15,6 +15,8 @@ export interface MemberView {
   readonly life?: Incarnation | null;
   /** The registration of the standby that was activated as this member; empty if it was not a standby. */
   readonly registration: string;
+  /** Who promotes this learner. Absent for voters, and in reports of earlier releases. */
+  readonly promotion?: MemberPromotion;
 }
 
 /** The body of GET /members on a peer port. Ids are hexadecimal. */
@@ -52,5 +54,6 @@ export function memberView(record: MemberRecord, confState: ConfState): MemberVi
     directoryId,
     life,
     registration,
+    ...(isLearner(confState, id) && { promotion: record.promotion }),
   };
 }

@@ -46,10 +46,10 @@ function refusesClients(member: Member): boolean {
 
 /**
  * A learner that the leader may promote by itself can be a voter at any time, so clients list it, and it forwards their
- * calls. A reader, and a learner that waits for an operator, refuse them as etcd's learners do.
+ * calls. A reader, and a learner that waits for an operator, have the promotion `manual`, and refuse calls as in etcd.
  */
-export function forwardsAsLearner(learner: MemberRecord | undefined): boolean {
-  return learner !== undefined && !learner.reader && learner.promotion !== 'manual';
+export function forwardsAsLearner(learner: Partial<Pick<MemberRecord, 'promotion'>> | undefined): boolean {
+  return (learner?.promotion ?? 'manual') !== 'manual';
 }
 
 /** Whether nothing but `InitialRoot` has changed the users. Each change raises their revision by one, from 1. */
