@@ -54,6 +54,7 @@ jobs:
           - faults
           - backups
           - migrations
+          - hosts
           - console
           - conformance
           - kubernetes
@@ -92,7 +93,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes nginx-light
       - if: matrix.part == 'console'
         run: bash .ci/install-chromium
-      - if: startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "migrations", "programs"]'), matrix.part)
+      - if: startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "hosts", "migrations", "programs"]'), matrix.part)
         run: |
           folder=$(.ci/as-root tools/compat/install-programs.sh)
           echo "$folder" >> "$GITHUB_PATH"

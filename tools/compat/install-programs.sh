@@ -15,7 +15,8 @@ fi
 new_services=$(for name in prometheus etcd; do command -v $name >/dev/null || echo $name.service; done)
 apt-get update -qq
 DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends --no-upgrade \
-  buildah etcd-server iproute2 nftables openssl prometheus python3 systemd util-linux
+  buildah debian-archive-keyring debootstrap etcd-server iproute2 nftables openssl prometheus python3 systemd \
+  systemd-container util-linux
 if [ -d /run/systemd/system ]; then for service in $new_services; do systemctl disable "$service"; done; fi
 
 # Debian has none of Kubernetes' programs.

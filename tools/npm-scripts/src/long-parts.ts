@@ -44,6 +44,10 @@ const PARTS = {
   },
   backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
   migrations: { about: 'migrations from a running etcd', paths: /\/e2e\/migrate/ },
+  hosts: {
+    about: "the manual's commands and people's mistakes, on booted hosts with systemd",
+    paths: /^apps\/ctl\/test\/e2e\/manual-/,
+  },
   console: { about: 'the web page in Chromium', paths: /^apps\/console\// },
   conformance: {
     about: 'comparisons with etcd 3.7',

@@ -7,6 +7,7 @@ const PACKAGES = {
   buildah: 'buildah',
   cargo: 'cargo',
   chromium: 'chromium',
+  debootstrap: 'debootstrap',
   etcd: 'etcd-server',
   etcdctl: 'etcd-client',
   go: 'golang',
@@ -28,6 +29,7 @@ const PACKAGES = {
   'redis-server': 'redis-server',
   'systemd-analyze': 'systemd',
   'systemd-notify': 'systemd',
+  'systemd-nspawn': 'systemd-container',
   unshare: 'util-linux',
 } as const;
 

@@ -63,6 +63,11 @@ export class Machines {
     return entering(this.holders[n] as ChildProcess);
   }
 
+  /** The path of the network namespace of machine `n`. */
+  networkOf(n: number): string {
+    return `/proc/${this.holders[n]?.pid}/ns/net`;
+  }
+
   close(): void {
     for (const holder of this.holders) holder.stdin?.end();
   }

@@ -19,7 +19,7 @@ const WRITER = `
   }`;
 
 function startOn(operator: Operator, n: number, folder: string, command: readonly string[]): ServerProcess {
-  const program = new ServerProcess('nsenter', [...operator.machines.on(n), 'env', `--chdir=${folder}`, ...command]);
+  const program = new ServerProcess('nsenter', [...operator.on(n), 'env', `--chdir=${folder}`, ...command]);
   onTestFinished(async () => void (await program.end('SIGKILL')));
   program.start();
   return program;
@@ -28,7 +28,7 @@ function startOn(operator: Operator, n: number, folder: string, command: readonl
 /** Returns a function that waits for more writes, and checks that none has failed or is lost. The app trusts `app.crt`. */
 async function startWriter(operator: Operator): Promise<() => Promise<void>> {
   await operator.run(1, 'ctl user add app:secret; ctl user grant-role app root; cp cluster/ca.crt app.crt');
-  const caFile = `${(await operator.run(1, 'pwd')).trim()}/app.crt`;
+  const caFile = `${operator.home(1)}/app.crt`;
   const node = [process.execPath, '--conditions=@understudy/source', '--import=tsx', '--input-type=module'];
   const writer = startOn(operator, 1, fileURLToPath(new URL('../../../..', import.meta.url)), [
     ...node,
@@ -58,6 +58,7 @@ describeManual('certificates', () => {
       await operator.follow(step);
       await operator.run(1, 'cp cluster/ca.crt next.crt; mv next.crt app.crt');
       await operator.copyFolder();
+      await operator.follow(START_VOTERS, { on: [1, 2, 3, 4] });
       await operator.sees(1, /Security: closed/);
     }
     for (const n of [1, 2, 3, 4]) {
@@ -98,11 +99,11 @@ describeManual('certificates', () => {
   it.skipIf(lacks('kube-apiserver', 'etcdctl', 'python3'))(
     'serves Kubernetes, whose certificate admits no machine',
     async () => {
-      const operator = await Operator.of(4);
+      const operator = await Operator.ofHosts(4);
       await operator.follow(read('security.md', "Store Kubernetes' data")());
       await operator.copyFolder();
       await operator.follow(START_VOTERS, { on: [1, 2, 3, 4] });
-      startOn(operator, 1, (await operator.run(1, 'pwd')).trim(), [
+      startOn(operator, 1, operator.home(1), [
         ...['kube-apiserver', `--etcd-servers=${[1, 2, 3, 4].map((n) => `https://10.0.0.${n}:2379`)}`],
         ...['--etcd-cafile=cluster/ca.crt', '--etcd-certfile=kube-apiserver.crt', '--etcd-keyfile=kube-apiserver.key'],
         ...['--service-account-key-file=kube-apiserver.crt', '--service-account-signing-key-file=kube-apiserver.key'],
@@ -122,7 +123,9 @@ tls.load_cert_chain("kube-apiserver.crt", "kube-apiserver.key")
 call = http.client.HTTPSConnection("10.0.0.2", 2379, context=tls)
 call.request("GET", "/version")
 print(call.getresponse().status)`;
-      expect(await operator.run(1, `python3 -c '${strict}'`)).toBe('200\n');
+      const python = startOn(operator, 1, operator.home(1), ['python3', '-c', strict]);
+      await python.exited();
+      expect(python.output).toBe('200');
       const answers = async (flags: string) => (await operator.attempt(1, `curl -s ${flags}/version`)).code === 0;
       expect(await answers(`${files} https://10.0.0.2:2379`)).toBe(true);
       expect(await answers(`${files} https://10.0.0.2:2380`)).toBe(false);

@@ -6,19 +6,20 @@ import { runProgram } from './processes.js';
 
 const AS_ROOT = 'ctl --cacert ca.crt --user root:$(cat root.password)';
 const AT_ETCD = 'etcdctl --endpoints 10.0.0.4:2379';
+/** The host cannot signal etcd, so it asks the test. */
+const STOP_ETCD = 'touch stop-etcd; while [ -e stop-etcd ]; do sleep 0.1; done';
 /** etcd's hash of the keys, and elapsed times. */
 const MIGRATION = { varies: [/hash \d+/, /[\d.]+ s\b/] };
 
 /** Starts etcd on machine `n`, with its data in `default.etcd` there, and waits until it serves. */
 async function startEtcd(operator: Operator, n: number): Promise<ServerProcess> {
   const [url, peerUrl] = [2379, 2380].map((port) => `http://10.0.0.${n}:${port}`);
-  const home = (await operator.run(n, 'pwd')).trim();
   const flags = [
-    ...[`--data-dir=${home}/default.etcd`, `--initial-cluster=default=${peerUrl}`],
+    ...[`--data-dir=${operator.home(n)}/default.etcd`, `--initial-cluster=default=${peerUrl}`],
     ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`],
     ...[`--listen-peer-urls=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
   ];
-  const etcd = new ServerProcess('nsenter', [...operator.machines.on(n), 'etcd', ...flags]);
+  const etcd = new ServerProcess('nsenter', [...operator.on(n), 'etcd', ...flags]);
   onTestFinished(async () => void (await etcd.end('SIGKILL')));
   etcd.start();
   await operator.sees(n, /"health":"true"/, `curl -s ${url}/health`);
@@ -35,10 +36,10 @@ async function whileCopying(operator: Operator, copy: Block, next: () => Promise
 }
 
 describeManual('deployment', () => {
-  it.skipIf(lacks('openssl'))('sets up three voters, a standby and a user', async () => {
-    const operator = await Operator.of(4);
+  it('sets up three voters, a standby and a user', async () => {
+    const operator = await Operator.ofHosts(4);
     const next = read('machines.md');
-    for (const block of [next(), next(), next(), next(), next(), next()]) await operator.follow(block);
+    for (const block of [next(), next(), next(), next(), next(), next(), next()]) await operator.follow(block);
     expect(await operator.run(4, 'ctl --endpoints 127.0.0.1:2379 get hello')).toBe('hello\nworld\n');
     await operator.follow(read('security.md', 'Add users')());
     await operator.follow(read('security.md', 'Check the permissions')(), { fails: true });
@@ -74,11 +75,18 @@ describeManual('deployment', () => {
     const next = read('move-from-etcd.md', 'Move a running etcd');
     const [copy, cutOver, abort] = [next(), next(), next()];
     const etcd = await startEtcd(operator, 4);
-    await operator.run(1, `${AT_ETCD} put hello world; echo kill ${etcd.pid} > stop-etcd.sh`);
-    await operator.follow(`${START_VOTERS.trimEnd()} --await-migration`);
+    await operator.run(1, `${AT_ETCD} put hello world; echo '${STOP_ETCD}' > stop-etcd.sh`);
+    await operator.run(1, 'echo await-migration: true >> cluster/understudy.yaml');
+    await operator.copyFolder();
+    await operator.follow(START_VOTERS);
+    const stopEtcd = async (): Promise<void> => {
+      await operator.run(1, 'until [ -e stop-etcd ]; do sleep 0.1; done');
+      await etcd.stop();
+      await operator.run(1, 'rm stop-etcd');
+    };
 
     await whileCopying(operator, copy, () => operator.follow(abort));
-    await whileCopying(operator, copy, () => operator.follow(cutOver, MIGRATION));
+    await whileCopying(operator, copy, () => Promise.all([operator.follow(cutOver, MIGRATION), stopEtcd()]));
     await operator.sees(3, /^hello\nworld\n/, 'ctl get hello');
   });
 

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { ServerProcess } from '@understudy/testbed';
 import { expect, it } from 'vitest';
-import { describeManual, type Operator, read, START_PLAIN, START_VOTERS, threeVoters } from './manual.js';
+import { describeManual, type Operator, read, START_PLAIN, START_VOTERS, threeVoters, VOTER_NAMES } from './manual.js';
 
 const KEYS = 100_000;
 
@@ -15,12 +15,10 @@ const FILL = `
   await Promise.all(Array.from({ length: 500 }, write));
   await client.close();`;
 
-const VOTERS = `ctl member list | awk -F', ' '$6 == "false" { print $3 }' | sort | xargs`;
-
 async function fill(operator: Operator): Promise<void> {
   const node = [process.execPath, '--conditions=@understudy/source', '--import=tsx', '--input-type=module'];
   const inRoot = ['env', `--chdir=${fileURLToPath(new URL('../../../..', import.meta.url))}`];
-  const writer = new ServerProcess('nsenter', [...operator.machines.on(1), ...inRoot, ...node, '-e', FILL]);
+  const writer = new ServerProcess('nsenter', [...operator.on(1), ...inRoot, ...node, '-e', FILL]);
   writer.start();
   expect(await writer.exited(), writer.output).toEqual({ code: 0, signal: null });
 }
@@ -51,7 +49,7 @@ describeManual('operation', () => {
 
     const replacement = read('members.md', 'Replace a lost machine');
     await operator.follow(replacement());
-    await operator.sees(1, /^n1 n2 n6\n/, VOTERS);
+    await operator.sees(1, /^n1 n2 n6\n/, VOTER_NAMES);
     await operator.follow(replacement().commands);
     await operator.sees(1, /Healthy/);
   });
@@ -65,7 +63,7 @@ describeManual('operation', () => {
 
     await operator.server(3).stop();
     await operator.sees(1, /activate standby n4/, 'ctl events');
-    await operator.sees(1, /^n1 n2 n4\n/, VOTERS);
+    await operator.sees(1, /^n1 n2 n4\n/, VOTER_NAMES);
     await operator.follow(next());
     await operator.follow(START_VOTERS, { on: [3] });
     await operator.sees(1, /Healthy.*n3 +learner +in sync/s);
@@ -93,13 +91,13 @@ describeManual('operation', () => {
 
     await operator.server(3).end('SIGKILL');
     await operator.sees(1, /activate standby n4/, 'ctl events');
-    await operator.sees(1, /^n1 n4 n5\n/, VOTERS);
+    await operator.sees(1, /^n1 n4 n5\n/, VOTER_NAMES);
     await operator.follow(next());
     await operator.follow(next());
     await operator.sees(6, /^hello\nworld\n/, 'ctl get hello');
 
     await operator.run(1, 'ctl member replace n4 n6');
-    await operator.sees(1, /^n1 n5 n6\n/, VOTERS);
+    await operator.sees(1, /^n1 n5 n6\n/, VOTER_NAMES);
   });
 
   it('promotes a learner that has copied 100,000 keys', async () => {
@@ -123,7 +121,7 @@ describeManual('operation', () => {
   it('takes back a voter that has lost its disk', async () => {
     const operator = await threeVoters();
     await operator.server(3).end('SIGKILL');
-    await operator.run(3, 'rm -r n3.understudy');
+    await operator.run(3, 'sudo rm -r /var/lib/understudy');
     await operator.follow(START_VOTERS, { on: [3] });
     await operator.sees(1, /activate standby n3/, 'ctl events');
     await operator.sees(1, /3 of 3 voters answer/);
@@ -137,21 +135,21 @@ describeManual('operation', () => {
     await operator.run(1, 'ctl member add n4 --peer-urls http://10.0.0.4:2380 | grep ^UNDERSTUDY_ > n4.env');
     await operator.run(1, 'scp n4.env 10.0.0.4:');
     await start(4);
-    await operator.sees(1, /^n1 n2 n3 n4\n/, VOTERS);
+    await operator.sees(1, /^n1 n2 n3 n4\n/, VOTER_NAMES);
 
     await operator.server(2).end('SIGKILL');
     await operator.sees(1, /3 of 4 voters answer/);
     await operator.follow(next());
     await start(5);
-    await operator.sees(1, /^n1 n3 n4 n5\n/, VOTERS);
+    await operator.sees(1, /^n1 n3 n4 n5\n/, VOTER_NAMES);
 
     await operator.run(1, 'ctl drain n3');
-    await operator.sees(1, /^n1 n4 n5\n/, VOTERS);
+    await operator.sees(1, /^n1 n4 n5\n/, VOTER_NAMES);
     await operator.sees(3, /^hello\nworld\n/, 'ctl get hello');
     expect(await operator.run(5, 'ctl get hello --consistency=s')).toBe('hello\nworld\n');
 
     await operator.follow(next());
-    expect(await operator.server(4).exited()).toMatchObject({ code: 0 });
-    await operator.sees(1, /^n1 n5\n/, VOTERS);
+    expect(await operator.process(4).exited()).toMatchObject({ code: 0 });
+    await operator.sees(1, /^n1 n5\n/, VOTER_NAMES);
   });
 });

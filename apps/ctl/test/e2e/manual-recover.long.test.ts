@@ -20,6 +20,7 @@ const putLarge = (prefix: string, count: number): string => `
   done`;
 
 const VOTERS = [1, 2, 3];
+const DATA_DIR = '/var/lib/understudy';
 const BACKUP_FLAGS = '--backup-url file:///var/backups/understudy/prod --backup-key-file backup.key';
 
 /** A cluster of the manual, and what the pages tell its operator to change in their commands. */
@@ -43,12 +44,21 @@ const FOLDER: Setup = {
 /** The differences that the reference lists for a cluster without a folder. */
 function withoutFolder(commands: string, start: string): string {
   const [peer] = start.match(/https?:\/\/10\.0\.0\.1:2380/) ?? [];
-  const joining = start.replace(/^# on .*\n/, '').replace(/--bootstrap-expect 3 --join \S+/, `--join ${peer}`);
+  const own = start.replace(/^# on .*\n/, '');
+  const joining = own
+    .replace(/--bootstrap-expect 3 --join \S+/, `--join ${peer}`)
+    .replace('name=n1', 'name=$(hostname)');
+  // The guide starts the restored machine in zone a, and the others in zone b.
   return commands
+    .replace(/^sudo .*--no-start\n/m, '')
+    .replace(/^sudo ctl .* service install --zone (.)/m, (_, zone) => (zone === 'a' ? own : joining))
+    .replace(/sudo (-u understudy )?| -o understudy|--cluster-dir \S+ (\\\n +)?/g, '')
+    .replaceAll(DATA_DIR, () => '$(hostname).understudy')
+    .replace('/var/tmp/', '')
+    .replace(/ \\\n +(?=--bump)/, ' ')
     .replace(/^ctl backup (list|verify|restore)/gm, `$& ${BACKUP_FLAGS}`)
     .replace(/^ctl \w+ restore.*/m, `$& --name n1 --initial-advertise-peer-urls ${peer} --initial-cluster n1=${peer}`)
-    .replace(/^understudy --cluster-dir.*/m, () => joining.replace('name=n1', ''))
-    .replace('cluster/backup.key', 'backup.key');
+    .replace('/etc/understudy/cluster/backup.key', 'backup.key');
 }
 
 const PLAIN: Setup = {
@@ -85,7 +95,8 @@ function readFor(setup: Setup, page: string, heading: string): () => Block {
   const next = read(page, heading);
   return () => {
     const block = next();
-    return { ...block, commands: setup.adapt(block.commands) };
+    const output = setup === FOLDER ? block.output : block.output?.replace(DATA_DIR, 'n1.understudy');
+    return { ...block, commands: setup.adapt(block.commands), output };
   };
 }
 
@@ -106,15 +117,15 @@ async function enableBackups(operator: Operator, setup: Setup): Promise<string> 
 }
 
 /** Afterwards no server runs, n2 has its old data, and n3 has none. */
-async function loseTwoVoters(operator: Operator): Promise<void> {
+async function loseTwoVoters(operator: Operator, setup: Setup): Promise<void> {
   await Promise.all([2, 3].map((n) => operator.server(n).end('SIGKILL')));
-  await operator.run(3, 'rm -r n3.understudy');
-  await operator.server(1).stop();
+  await operator.run(3, setup.adapt(`sudo rm -r ${DATA_DIR}`));
+  await (setup === FOLDER ? operator.follow(read('disasters.md', 'Stop all servers')()) : operator.server(1).stop());
 }
 
 async function startNewCluster(operator: Operator, setup: Setup, flags = ''): Promise<void> {
   const next = readFor(setup, 'disasters.md', 'Start the new cluster');
-  await operator.follow(withFlags(setup.start, flags), { on: [1] });
+  await operator.follow(withFlags(next().commands, flags));
   await operator.follow(next());
   await operator.follow(withFlags(next().commands, flags));
   await operator.follow(next());
@@ -140,13 +151,13 @@ describeManual('upgrades and recovery', () => {
     const next = read('upgrade.md');
     const [upgrade, check, goBack] = [next().commands, next().commands, next().commands];
     async function install(n: number, block: string): Promise<void> {
-      const asked = await operator.run(n, `npm() { echo "$@"; }\n${block}`);
+      const asked = await operator.run(n, `sudo() { echo "$@"; }\n${block}`);
       if (asked.includes('NEW')) operator.installed.delete(n);
       else operator.installed.set(n, former);
       await operator.server(n).stop();
       await operator.follow(START_PLAIN, { on: [n] });
       await operator.sees(n, /^ok\n/, check.replace('10.0.0.1', `10.0.0.${n}`));
-      await operator.run(n, `ctl put count/${operator.server(n).pid} x`);
+      await operator.run(n, `ctl put count/${operator.process(n).pid} x`);
     }
     for (const n of [1, 2, 3]) operator.installed.set(n, former);
     await operator.follow(START_PLAIN);
@@ -186,7 +197,7 @@ describeManual('upgrades and recovery', () => {
     describe.skipIf(setup.isSkipped)(setup.name, () => {
       it('recovers a lost quorum', async () => {
         const operator = await setup.create();
-        await loseTwoVoters(operator);
+        await loseTwoVoters(operator, setup);
 
         const next = readFor(setup, 'disasters.md', 'Recover a lost quorum');
         await operator.follow(next());
@@ -208,8 +219,9 @@ describeManual('upgrades and recovery', () => {
         await operator.follow(drill());
         await operator.follow(drill());
 
-        await loseTwoVoters(operator);
-        const compare = `ctl recover n1.understudy --dry-run ${flags.match(/--backup-url \S+/) ?? ''}`;
+        await loseTwoVoters(operator, setup);
+        const dryRun = setup.adapt((blocksOf('disasters.md', 'Recover a lost quorum')[0] as Block).commands);
+        const compare = withFlags(dryRun, `${flags.match(/--backup-url \S+/) ?? ''}`);
         expect(await operator.run(1, compare)).toMatch(/^backups: (not|may be) newer/m);
         await operator.follow(readFor(setup, 'disasters.md', 'Restore a backup')(), {
           varies: [/\d users? and \w+ policy/],
@@ -223,7 +235,7 @@ describeManual('upgrades and recovery', () => {
         const operator = await setup.create();
         await operator.follow(readFor(setup, 'backup.md', 'Snapshot files')());
         await operator.run(1, setup.adapt('ctl put hello later'));
-        await loseTwoVoters(operator);
+        await loseTwoVoters(operator, setup);
 
         await operator.follow(readFor(setup, 'disasters.md', 'Restore a snapshot file')());
         await startNewCluster(operator, setup);
@@ -238,10 +250,11 @@ describeManual('upgrades and recovery', () => {
     await operator.sees(1, /has uploaded/, 'ctl backup now');
     await Promise.all(VOTERS.map((n) => operator.server(n).end('SIGKILL')));
 
-    expect((await operator.attempt(4, 'ctl backup restore')).stderr).toContain('must name this machine');
+    const restore = read('disasters.md', 'Restore a backup')().commands;
+    expect((await operator.attempt(4, restore)).stderr).toContain('must name this machine');
     await operator.run(1, "sed -i 's/^machines.*/machines: [10.0.0.4, 10.0.0.5, 10.0.0.6]/' cluster/understudy.yaml");
     await operator.copyFolder();
-    await operator.run(5, 'ctl backup restore');
+    await operator.run(5, restore);
     await operator.follow(START_VOTERS, { on: [4, 5, 6] });
     await operator.sees(1, /Healthy.*3 of 3 voters answer.*Security: closed/s);
     await expectRestoredKey(operator, FOLDER);
@@ -251,7 +264,7 @@ describeManual('upgrades and recovery', () => {
     const operator = await threeVoters(3, START_PLAIN);
     await operator.run(1, 'ctl snapshot save backup.db; scp backup.db 10.0.0.2:; scp backup.db 10.0.0.3:');
     await operator.run(1, 'ctl put hello later');
-    await loseTwoVoters(operator);
+    await loseTwoVoters(operator, PLAIN);
 
     await operator.follow(read('reference/backup.md')());
     await operator.follow(START_PLAIN);
@@ -279,9 +292,9 @@ describeManual('upgrades and recovery', () => {
     await operator.follow(start, { on: [1, 2, 3] });
     await operator.run(1, putLarge('old/', 45));
     expect((await operator.attempt(1, 'cat /dev/zero > n1.understudy/other-files')).stderr).toContain('No space');
-    for (let i = 0; operator.server(1).running && i < 30; i++) await operator.attempt(1, putLarge(`old/${i}-`, 1));
-    expect(operator.server(1).running).toBe(false);
-    expect(await operator.server(1).exited()).toMatchObject({ code: 1 });
+    for (let i = 0; operator.process(1).running && i < 30; i++) await operator.attempt(1, putLarge(`old/${i}-`, 1));
+    expect(operator.process(1).running).toBe(false);
+    expect(await operator.process(1).exited()).toMatchObject({ code: 1 });
     expect(operator.server(1).output).toMatch(/the disk of \S+ is full/);
     await operator.follow(start, { on: [1] });
 

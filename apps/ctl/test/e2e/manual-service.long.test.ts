@@ -1,0 +1,251 @@
+// `ctl service install` on booted hosts: people's mistakes, and the correct operations that look like them.
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { lacksReleases } from '@understudy/testbed';
+import { expect, it } from 'vitest';
+import { blocksOf, describeManual, Operator } from './manual.js';
+
+const INSTALL = 'sudo ctl --cluster-dir cluster service install';
+const ENVIRONMENT = '/etc/understudy/understudy.env';
+const UNIT = '/etc/systemd/system/understudy.service';
+const PID = 'systemctl show -P MainPID understudy';
+/** Any write changes this. */
+const FINGERPRINT = `sudo find /etc /var/backups /var/lib -path '*/lib/understudy/*' -prune -o -path '*/understudy/prod/*' -prune -o -type f -printf '%p %C@\\n' | sort`;
+const NO_RESTART = 'The server keeps running. This run has changed nothing that needs a restart.\n';
+
+/** One host with a folder that lists only itself. */
+async function loneHost(initFlags = ''): Promise<Operator> {
+  const operator = await Operator.ofHosts(1);
+  await operator.run(1, `ctl init cluster --machines 10.0.0.1 ${initFlags}`);
+  return operator;
+}
+
+const install = (operator: Operator, command = INSTALL): Promise<string> => operator.follow(command, { on: [1] });
+
+/** Returns the message. */
+async function refusal(operator: Operator, command = INSTALL): Promise<string> {
+  const before = await operator.run(1, FINGERPRINT);
+  const printed = await operator.follow(command, { on: [1], fails: true });
+  expect(await operator.run(1, FINGERPRINT)).toBe(before);
+  return printed;
+}
+
+/** The command that a message offers. */
+const remedyIn = (message: string): string => /run "(.*?)"/i.exec(message)?.[1] ?? expect.fail(message);
+
+describeManual('the systemd service', () => {
+  it('changes only what differs, keeps what it replaces, and never restarts the server', async () => {
+    const operator = await loneHost('--backup-url file:///var/backups/understudy/prod');
+    expect(await refusal(operator, 'ctl service install')).toContain('needs root');
+    expect(await refusal(operator, 'sudo ctl service install')).toContain('sudo does not pass on variables');
+    const empty = await operator.run(1, FINGERPRINT);
+    const planned = await operator.run(1, `${INSTALL} --zone a --dry-run`);
+    expect(await operator.run(1, 'ctl service install --zone a --dry-run')).toContain(planned);
+    expect(await operator.run(1, FINGERPRINT)).toBe(empty);
+
+    const steps = await install(operator, `umask 077\n${INSTALL} --zone a`);
+    expect(steps.split('\n').slice(0, -2)).toEqual(planned.split('\n').slice(0, -2));
+    await operator.sees(1, /has uploaded/, 'ctl backup now');
+    const [pid, installed] = [await operator.run(1, PID), await operator.run(1, FINGERPRINT)];
+    for (const again of [INSTALL, `${INSTALL} --zone a`, INSTALL.replace(' cluster', ' /etc/understudy/cluster/')]) {
+      expect(await install(operator, again)).toBe(NO_RESTART);
+    }
+    expect(await operator.run(1, FINGERPRINT)).toBe(installed);
+
+    await operator.run(1, `echo UNDERSTUDY_TYPO=1 | sudo tee -a ${ENVIRONMENT}; cp -r cluster 'my copy'`);
+    await operator.run(1, `sed -i -e '1s/^/\\xef\\xbb\\xbf/' -e 's/$/\\r/' 'my copy'/*`);
+    const changed = await install(operator, `sudo ctl --cluster-dir 'my copy' service install --zone 'b#"1'`);
+    const [, kept] = /understudy\.yaml, and keep the former as (.*)/.exec(changed) ?? [];
+    await operator.run(1, `sudo cmp cluster/understudy.yaml ${kept}`);
+    expect((await operator.attempt(1, `cat ${kept}`)).stderr).toContain('Permission denied');
+    expect(await operator.run(1, PID)).toBe(pid);
+
+    await install(operator, changed.slice(changed.lastIndexOf('sudo')));
+    await operator.sees(1, /n1 +leader +in sync +0 +b#"1 /);
+    const warnings = await operator.run(1, 'sudo journalctl --unit understudy --priority warning --output cat');
+    expect(warnings).toMatch(/^\{"level":"warn".*UNDERSTUDY_TYPO/m);
+    expect(warnings).not.toContain('"level":"info"');
+  });
+
+  it("distributes each step of a CA's replacement, and refuses earlier steps and another cluster", async () => {
+    const operator = await loneHost();
+    await install(operator);
+    await operator.run(1, 'ctl init other --machines 10.0.0.1');
+    const from = (folder: string): string => `sudo ctl --cluster-dir ${folder} service install`;
+    expect(await refusal(operator, from('other'))).toContain('another cluster');
+    for (const [at, step] of blocksOf('reference/cluster-dir.md', 'Replace the CA').entries()) {
+      await operator.run(1, `cp -r cluster before${at}`);
+      await operator.follow(step);
+      await install(operator);
+      await operator.sees(1, /Security: closed/);
+      for (let earlier = 0; earlier <= at; earlier++) {
+        expect(await refusal(operator, from(`before${earlier}`))).toContain('older CA');
+      }
+    }
+  });
+
+  it('refuses while a server runs by hand, and while its data is elsewhere, and keeps that data', async () => {
+    const operator = await loneHost();
+    await operator.run(1, 'sudo systemd-run --unit by-hand --uid admin --same-dir understudy --cluster-dir cluster');
+    await operator.sees(1, /OK/, 'ctl put hello world');
+    expect(await refusal(operator)).toContain('already listens on port 2380');
+    await operator.run(1, 'sudo systemctl stop by-hand');
+    expect(await refusal(operator, `cd /; sudo ctl --cluster-dir ~/cluster service install`)).toContain(
+      'n1.understudy',
+    );
+
+    await operator.run(1, 'sudo mkdir /var/lib/understudy; sudo mount -t tmpfs volume /var/lib/understudy');
+    await operator.run(1, remedyIn(await refusal(operator)));
+    // Once the service has data, a leftover does not matter.
+    await operator.run(1, 'mv n1.understudy.old n1.understudy');
+    await install(operator);
+    expect(await operator.run(1, 'ctl get hello')).toBe('hello\nworld\n');
+  });
+
+  it('says what keeps the service from running, and works once that is repaired', async () => {
+    const operator = await loneHost();
+    const commands = '/usr/local/lib/node_modules/@understudy';
+    const cases = [
+      ['useradd --uid 379 other', 'the user id 379 belongs to other', 'useradd --system --uid 380 understudy'],
+      ['systemctl mask understudy', 'is masked', 'systemctl unmask understudy'],
+      ['mv /run/systemd/system /run/away', 'systemd does not run', 'mv /run/away /run/systemd/system'],
+      [`chmod 700 ${commands}`, 'could not run Node', `chmod 755 ${commands}`],
+      [
+        'mv /usr/local/bin/node . && ln -s $PWD/node /usr/local/bin/',
+        'could not read node at /home/',
+        'mv /usr/local/bin/node link && mv node /usr/bin/',
+      ],
+      [
+        'mv /usr/local/bin/understudy link',
+        'would not find understudy',
+        `ln -s ${commands}/commands/dist/understudy.js /usr/bin/understudy`,
+      ],
+    ];
+    for (const [damage, message, repair] of cases) {
+      await operator.run(1, `sudo sh -ec '${damage}'`);
+      expect(await refusal(operator)).toContain(message);
+      expect(await refusal(operator, `${INSTALL} --dry-run`)).toContain(message);
+      await operator.run(1, `sudo sh -ec '${repair}'`);
+    }
+
+    await operator.run(1, 'cp -r cluster typo; echo no-such-setting: 1 >> typo/understudy.yaml');
+    const failed = await operator.attempt(1, INSTALL.replace(' cluster', ' typo'));
+    expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/has exited.*no-such-setting/) });
+    expect(await operator.run(1, 'sudo journalctl --unit understudy --priority err')).toContain('no-such-setting');
+    await operator.run(1, INSTALL);
+    await operator.sees(1, /OK/, 'ctl put hello world');
+  });
+
+  it('turns off the messages that an old systemd would lose', async () => {
+    const operator = await loneHost();
+    const pretend = (version: number): Promise<string> =>
+      operator.run(
+        1,
+        `printf '#!/bin/sh\\n[ $1 = --version ] && echo "systemd ${version} (${version}-82.el8)" || exec /bin/systemctl "$@"' > old
+        sudo install old /usr/local/bin/systemctl`,
+      );
+    const settings = 'systemctl show -p Type -p WatchdogUSec understudy';
+    await pretend(219);
+    expect(await refusal(operator)).toContain('systemd 219 is too old');
+    await pretend(239);
+    expect(await install(operator)).toContain('Warning: systemd 239 is too old');
+    expect(await operator.run(1, settings)).toBe('Type=simple\nWatchdogUSec=0\n');
+    await operator.sees(1, /OK/, 'ctl put hello world');
+
+    await pretend(246);
+    await install(operator, `${INSTALL}\nsudo systemctl restart understudy`);
+    expect(await operator.run(1, settings)).toBe('Type=notify\nWatchdogUSec=1min\n');
+  });
+
+  it('prepares a directory for backups wherever it is, and starts without one', async () => {
+    const operator = await loneHost("--backup-url 'file:///mnt/our%20100%25/prod'");
+    const useUrl = (url: string): Promise<string> =>
+      operator.run(1, `sed -i 's|^backup-url.*|backup-url: ${url}|' cluster/understudy.yaml; ${INSTALL}`);
+    await install(operator, `umask 077\n${INSTALL}`);
+    await operator.sees(1, /has uploaded/, 'ctl backup now');
+
+    // As with root_squash, root's commands cannot change these volumes.
+    await operator.run(1, 'sudo install -d -o 379 /mnt/ours; sudo install -d /mnt/theirs /mnt/theirs/old');
+    await operator.run(
+      1,
+      `printf '#!/bin/sh\\ncase "$*" in */mnt/*) exit 1; esac; exec /usr/bin/install "$@"' > squashed`,
+    );
+    await operator.run(1, 'sudo install squashed /usr/local/bin/install');
+    expect(await useUrl('file:///mnt/ours/prod')).not.toContain('Warning');
+    expect(await operator.run(1, 'stat -c %U /mnt/ours/prod')).toBe('understudy\n');
+    await operator.run(1, `sudo sh -ec '${remedyIn(await useUrl('file:///mnt/theirs/prod'))}'`);
+    expect(await operator.run(1, INSTALL)).toBe(NO_RESTART);
+
+    expect(await useUrl('file:///tmp/backups')).toContain('Warning: backups will fail or be lost');
+    expect(await useUrl('s3://bucket/prod?endpoint=http://127.0.0.1:9')).not.toMatch(/Warning|Make/);
+  });
+
+  it('completes an interrupted run, and keeps variables that were prepared', async () => {
+    const operator = await loneHost();
+    await operator.run(
+      1,
+      `umask 077; sudo mkdir /etc/understudy; printf '# caf\\351\\r\\nOWN=1\\r\\n' | sudo tee ${ENVIRONMENT}`,
+    );
+    for (const step of ['daemon-reload', 'enable', 'start']) {
+      await operator.run(
+        1,
+        `printf '#!/bin/sh\\n[ $1 = ${step} ] && kill -9 $PPID || exec /bin/systemctl "$@"' > killer`,
+      );
+      await operator.run(1, 'sudo install killer /usr/local/bin/systemctl');
+      expect((await operator.attempt(1, `${INSTALL}; echo done`)).stdout).toMatch(
+        new RegExp(`Run systemctl ${step}.*\n$`),
+      );
+    }
+    await operator.run(
+      1,
+      'sudo rm /usr/local/bin/systemctl; cd /etc/understudy; sudo mv cluster/ca.key cluster/.ca.key.part',
+    );
+    await install(operator, `${INSTALL} --no-start; ! systemctl is-active understudy`);
+    await install(operator);
+    expect(await operator.run(1, 'sudo ls -A /etc/understudy/cluster')).not.toContain('part');
+    expect(await operator.run(1, `sudo cat /proc/$(${PID})/environ`)).toMatch(/\0OWN=1\0/);
+  });
+
+  it.skipIf(lacksReleases())('takes over a service that was set up by hand, with its own settings', async () => {
+    const operator = await loneHost();
+    for (const name of ['understudy.service', 'understudy.env']) {
+      writeFileSync(join(operator.home(1), name), execFileSync('git', ['show', `de063485:deploy/systemd/${name}`]));
+    }
+    await operator.run(
+      1,
+      `sudo sh -ec '
+        useradd --system --uid 379 --home-dir /var/lib/understudy --shell /usr/sbin/nologin understudy
+        install -m 644 understudy.service /etc/systemd/system/
+        install -D -m 600 understudy.env ${ENVIRONMENT}
+        cp -rp cluster /etc/understudy/
+        install -d "/srv/our data" ${UNIT}.d
+        chown -R understudy /etc/understudy/cluster "/srv/our data"
+        printf "; a note\\nUNDERSTUDY_ZONE = \\"z\\"\\n" >> ${ENVIRONMENT}
+        printf "[Service]\\nReadWritePaths=/srv\\nEnvironment=\\"UNDERSTUDY_DATA_DIR=/srv/our data\\"\\n" > ${UNIT}.d/override.conf
+        systemctl enable --now understudy'
+      ctl put hello world
+      echo MemoryMax=2G | sudo sed -i '/^.Service/r /dev/stdin' ${UNIT}`,
+    );
+    expect(await install(operator)).toContain('is not updated, since it has settings of its own: MemoryMax=2G.');
+    await operator.run(1, `sudo sed -i /MemoryMax/d ${UNIT}`);
+    expect((await install(operator, `${INSTALL} --zone z`)).match(/^Write \S+/gm)).toEqual([`Write ${UNIT},`]);
+
+    await operator.run(1, 'sudo systemctl stop understudy; mkdir -p n1.understudy/member');
+    await install(operator);
+    await operator.sees(1, /n1 +leader +in sync +0 +z /);
+    expect(await operator.run(1, 'ctl get hello')).toBe('hello\nworld\n');
+
+    await operator.run(1, `echo User=daemon | sudo tee -a ${UNIT}.d/override.conf; sudo systemctl daemon-reload`);
+    await operator.run(
+      1,
+      'sudo systemctl stop understudy; sudo chown -R daemon /srv; echo data-dir: /mnt >> cluster/understudy.yaml',
+    );
+    expect(await install(operator)).toContain(
+      'Warning: the service ignores data-dir in cluster/understudy.yaml, and uses /srv/our data;',
+    );
+
+    await operator.run(1, `sudo sed -i /CLUSTER_DIR/d ${ENVIRONMENT}`);
+    expect(await refusal(operator)).toContain('does not run from /etc/understudy/cluster');
+  });
+});
