@@ -159,7 +159,7 @@ describeManual('the systemd service', () => {
   });
 
   it('prepares a directory for backups wherever it is, and starts without one', async () => {
-    const operator = await loneHost("--backup-url 'file:///mnt/our%20100%25/prod'");
+    const operator = await loneHost("--backup-url 'file:///mnt/our%20%25h/prod'");
     const useUrl = (url: string): Promise<string> =>
       operator.run(1, `sed -i 's|^backup-url.*|backup-url: ${url}|' cluster/understudy.yaml; ${INSTALL}`);
     await install(operator, `umask 077\n${INSTALL}`);
