@@ -1,10 +1,10 @@
 #!/bin/sh
-# Installs the programs with which the files of deploy/ are tested. For Debian and Ubuntu, as root. It prints one
+# Installs the programs that the tests of deploy/, of hosts and of applications need. For Debian and Ubuntu, as root. It prints one
 # folder, which belongs into PATH. Go 1.26 is not among them: install it from go.dev.
 set -eu
 exec 3>&1 >&2
 
-# Debian's packages would start Prometheus and etcd as services. This file forbids that while they are installed.
+# Debian's packages would start their servers as services. This file forbids that while they are installed.
 policy=/usr/sbin/policy-rc.d
 if [ ! -e "$policy" ]; then
   trap 'rm -f "$policy"' EXIT
@@ -12,11 +12,14 @@ if [ ! -e "$policy" ]; then
   chmod 755 "$policy"
 fi
 
-new_services=$(for name in prometheus etcd; do command -v $name >/dev/null || echo $name.service; done)
+new_services=$(
+  for name in prometheus etcd haproxy; do command -v $name >/dev/null || echo $name.service; done
+  command -v pg_ctlcluster >/dev/null || echo postgresql.service
+)
 apt-get update -qq
 DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends --no-upgrade \
-  buildah debian-archive-keyring debootstrap etcd-server iproute2 nftables openssl prometheus python3 systemd \
-  systemd-container util-linux
+  buildah curl debian-archive-keyring debootstrap etcd-server haproxy iproute2 nftables openssl postgresql prometheus \
+  python3 python3-venv systemd systemd-container util-linux
 if [ -d /run/systemd/system ]; then for service in $new_services; do systemctl disable "$service"; done; fi
 
 # Debian has none of Kubernetes' programs.

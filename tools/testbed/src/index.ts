@@ -9,6 +9,7 @@ export { KubeAccess } from './kube-access.js';
 export type { KubeApi } from './kube-api.js';
 export { lacks, type Program, reportLack } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
+export { Machines, whyNoMachines } from './machines.js';
 export { type Block, expectOutput, readBlocks } from './page-blocks.js';
 export {
   lacksReleases,

@@ -3,9 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expectEventually, SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
+import { expectEventually, Machines, SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
 import { expect, onTestFinished } from 'vitest';
-import { Machines } from './machines.js';
 import { type Ended, runProgram } from './processes.js';
 
 const CTL = fileURLToPath(new URL('../../bin/understudyctl.js', import.meta.url));

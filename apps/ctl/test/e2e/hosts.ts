@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { Machines } from '@understudy/testbed';
 import { cacheFolder, lacks, readBlocks, reportLack, ServerProcess, waitUntil } from '@understudy/testbed';
-import type { Machines } from './machines.js';
 
 const REPOSITORY = fileURLToPath(new URL('../../../..', import.meta.url));
 const RELEASE = 'bookworm';

@@ -8,15 +8,16 @@ import { fileURLToPath } from 'node:url';
 import {
   type Block,
   expectOutput,
+  Machines,
   readBlocks,
   SERVER_BIN,
   ServerProcess,
   type Variation,
   waitUntil,
+  whyNoMachines,
 } from '@understudy/testbed';
 import { afterAll, describe, expect, onTestFinished, TestRunner } from 'vitest';
 import { ADMIN_ID, Host, Image, lacksHosts } from './hosts.js';
-import { Machines, obstacle } from './machines.js';
 import { type Ended, runProgram } from './processes.js';
 
 const CTL = fileURLToPath(new URL('../../bin/understudyctl.js', import.meta.url));
@@ -30,7 +31,7 @@ const OBSERVATIONS = /(?<!.)(ctl (--\S+ (\S+ )?)*(status|get|endpoint|(member|st
 /** The manual's backup volume is mounted below this. */
 const BACKUPS = '/var/backups';
 
-const reason = existsSync(BACKUPS) ? await obstacle() : `there is no ${BACKUPS}`;
+const reason = existsSync(BACKUPS) ? await whyNoMachines() : `there is no ${BACKUPS}`;
 
 /** The first test of a file that boots hosts makes it. */
 let image: Promise<Image> | undefined;

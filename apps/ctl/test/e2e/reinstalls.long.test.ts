@@ -2,10 +2,9 @@
 // or a wait that says why.
 import { mkdirSync, renameSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { lacksReleases, releasedServer, seededRandom, sized, waitUntil } from '@understudy/testbed';
+import { lacksReleases, releasedServer, seededRandom, sized, waitUntil, whyNoMachines } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import { FolderHosts } from './folder-hosts.js';
-import { obstacle } from './machines.js';
 
 const FIRST = [1, 2, 3];
 const LATER = [4, 5, 6];
@@ -35,7 +34,9 @@ async function replaceFirstMachines(hosts: FolderHosts): Promise<void> {
   for (const n of FIRST) await hosts.failOver(n, 4);
 }
 
-describe.skipIf((await obstacle()) !== undefined)('a cluster whose folder is outdated', { timeout: 600_000 }, () => {
+const lacksMachines = (await whyNoMachines()) !== undefined;
+
+describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 600_000 }, () => {
   it('holds its reinstalled first machines through faults, and they join by the printed line', async () => {
     const hosts = await FolderHosts.create(6, BY_NAME);
     await replaceFirstMachines(hosts);

@@ -1,10 +1,9 @@
 /** The network or DNS comes after the servers. The only right outcomes are the old data, or a wait that says why. */
-import { lacks, lacksReleases, releasedServer, reportLack, waitUntil } from '@understudy/testbed';
+import { lacks, lacksReleases, releasedServer, reportLack, waitUntil, whyNoMachines } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
-import { obstacle } from '../../../ctl/test/e2e/machines.js';
 import { LateSite } from './late-site.js';
 
-const whyNot = await obstacle();
+const whyNot = await whyNoMachines();
 if (whyNot !== undefined) reportLack('what needs namespaces of users and networks');
 
 const LISTED = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];

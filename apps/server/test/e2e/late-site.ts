@@ -5,9 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { expectEventually, SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
+import { expectEventually, Machines, SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
-import { Machines } from '../../../ctl/test/e2e/machines.js';
 
 const CTL_BIN = fileURLToPath(new URL('../../../ctl/bin/understudyctl.js', import.meta.url));
 const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };

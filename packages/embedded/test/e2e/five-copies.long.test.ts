@@ -5,9 +5,8 @@ import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { lacksReleases, reportLack, seededRandom, sized, waitUntil } from '@understudy/testbed';
+import { lacksReleases, reportLack, seededRandom, sized, waitUntil, whyNoMachines } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
-import { obstacle } from '../../../../apps/ctl/test/e2e/machines.js';
 import { type Copy, Fleet, RECOVERY_MS } from './fleet.js';
 import { install } from './installed.js';
 import { journalTime } from './journal.js';
@@ -20,7 +19,7 @@ const RELEASE = { version: 5, commit: 'c6022d32' };
 const LONGER_THAN_GONE_MS = 50_000;
 const BETWEEN_FAULTS_MS = 3000;
 
-const noMachines = await obstacle();
+const noMachines = await whyNoMachines();
 if (noMachines !== undefined) reportLack(`five copies on machines of their own: ${noMachines}`);
 const cannotRun = noMachines !== undefined || lacksReleases();
 

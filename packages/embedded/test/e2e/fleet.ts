@@ -3,8 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { waitUntil } from '@understudy/testbed';
-import { Machines } from '../../../../apps/ctl/test/e2e/machines.js';
+import { Machines, waitUntil } from '@understudy/testbed';
 import { run } from './installed.js';
 import { Journal, journalTime } from './journal.js';
 

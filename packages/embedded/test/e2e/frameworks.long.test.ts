@@ -14,9 +14,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, lacksReleases, waitUntil } from '@understudy/testbed';
+import { freePorts, lacksReleases, Machines, waitUntil, whyNoMachines } from '@understudy/testbed';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { Machines, obstacle } from '../../../../apps/ctl/test/e2e/machines.js';
 import type { ClusterStatus } from '../../src/index.js';
 import { ROOT, run } from './installed.js';
 import { isRunning } from './observations.js';
@@ -216,7 +215,7 @@ describe('two workers of pm2', () => {
   });
 });
 
-describe.skipIf((await obstacle()) !== undefined)('three machines', () => {
+describe.skipIf((await whyNoMachines()) !== undefined)('three machines', () => {
   const ALL = [1, 2, 3];
   let machines: Machines;
   const shell = (n: number, script: string) => run('nsenter', [...machines.on(n), 'sh', '-ec', script], { env });

@@ -6,8 +6,8 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Machines } from '@understudy/testbed';
 import { waitUntil } from '@understudy/testbed';
-import type { Machines } from '../../../../apps/ctl/test/e2e/machines.js';
 import { type CommandLine, run } from '../run.js';
 import { Running } from './running.js';
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import {
   lacks,
   lacksReleases,
+  Machines,
   RELEASES,
   type Release,
   releasedServer,
@@ -12,7 +13,6 @@ import {
   seededRandom,
 } from '@understudy/testbed';
 import { beforeAll, describe, it, type TestContext } from 'vitest';
-import { Machines } from '../../../../apps/ctl/test/e2e/machines.js';
 import { ApiServer, CERTIFICATE_NAME } from '../../src/programs/api-server.js';
 import { Balancer } from '../../src/programs/balancer.js';
 import { buildGoWorker, GoWorker } from '../../src/programs/go-worker.js';

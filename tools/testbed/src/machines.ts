@@ -12,7 +12,7 @@ const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
 const run = (file: string, args: readonly string[]): Promise<unknown> => promisify(execFile)(file, args, { env: ENV });
 
 /** Why this system cannot make such machines; undefined if it can. */
-export function obstacle(): Promise<string | undefined> {
+export function whyNoMachines(): Promise<string | undefined> {
   return run('unshare', [
     ...NEW_NETWORK,
     'sh',
