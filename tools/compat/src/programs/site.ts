@@ -104,7 +104,7 @@ export class Site {
       const status = await this.ctl('status').catch(({ stdout }) => stdout as string);
       const rows = [...status.matchAll(/^ +n(\d+) +(leader|voter|learner|reader|standby) /gm)];
       const roles = new Map(rows.map(([, n, role]) => [Number(n), role as Role]));
-      if (/survives 1 failure/.test(status) && isWanted(roles)) return roles;
+      if (/survives\s+1\s+failure/.test(status) && isWanted(roles)) return roles;
       throw new Error(status);
     };
     return waitUntil(what, look, 2 * 60_000, POLL_MS);
