@@ -161,6 +161,7 @@ it.each([{ clusterId: formatId(13) }, OTHER_BOOTSTRAP])(
     const { loop, lastReportTo } = await standBy([ledBy(1, other)]);
     expect([lastReportTo(1), loop.cluster]).toEqual([undefined, ledBy(1)]);
     expect(loop.foreignUrls).toContain('http://n1:2379');
+    expect(loop.outage).toContain('another one does');
   },
 );
 

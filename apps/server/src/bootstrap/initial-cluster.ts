@@ -17,7 +17,7 @@ import {
   parseId,
 } from '@understudy/cluster/internal/tables';
 import { clusterFromFlags } from '@understudy/data-dir';
-import { ADVICE } from '../config/advice.js';
+import { adviceFor } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 import { type Answers, type DecisionOptions, refuse, refuseFlag } from './decision.js';
 import { initialUrls, otherUrls } from './sources/flags.js';
@@ -115,7 +115,7 @@ export function bootstrapOptions(options: DecisionOptions): BootstrapOptions {
   return {
     peerUrls,
     nonce,
-    advice: ADVICE,
+    advice: adviceFor(options),
     initialUrls: initialUrls(options),
     // The voters may have moved to any machine of the list, so only a majority of it can speak for the rest.
     needsInitialOnly: 2 * initialCluster.length > new Set(join).size,

@@ -1,5 +1,6 @@
 /** What the messages of `@understudy/cluster` tell an operator to do, with the server's flags and commands. */
 import type { Advice } from '@understudy/cluster/internal/machine';
+import type { Config } from './config.js';
 
 export const ADVICE: Advice = {
   join: 'to let this machine join them, stop it and start it with an empty data directory and --join',
@@ -31,3 +32,18 @@ export const ADVICE: Advice = {
   resume: '"ctl resume"',
   setSize: '"ctl policy set activeSize=NUMBER"',
 };
+
+/** A machine with a cluster folder finds the others through `machines`, and has none of the flags for that. */
+const FOLDER_ADVICE: Advice = {
+  ...ADVICE,
+  join: 'to let this machine join them, stop it and start it with an empty data directory',
+  notAdmitted:
+    'it has a new address, so it connects only to the listed machines, and none of them is a running member. List an address at which a member runs now under "machines", and restart this server. If all machines get new addresses, restart the others too',
+  noLeader: () =>
+    'Start the other voters. If they were replaced while this member was away, correct "machines", and restart this server. If most voters have lost their data, "ctl status" says how to recover',
+  list: '"machines" in their cluster folder, and restart each of them',
+};
+
+export function adviceFor({ clusterDir }: Pick<Config, 'clusterDir'>): Advice {
+  return clusterDir === undefined ? ADVICE : FOLDER_ADVICE;
+}

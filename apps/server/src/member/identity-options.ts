@@ -1,7 +1,7 @@
 /** What the identity checks need to know of the configuration. */
 import type { IdentityOptions } from '@understudy/cluster/internal/machine';
 import { otherUrls } from '../bootstrap/sources/flags.js';
-import { ADVICE } from '../config/advice.js';
+import { adviceFor } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 
 export function identityOptions(config: Config): IdentityOptions {
@@ -16,7 +16,7 @@ export function identityOptions(config: Config): IdentityOptions {
     mayJoin: join.length > 0,
     hasDynamicAddresses: Boolean(config.statefulSet ?? config.bootstrap),
     arbiter: embedded,
-    advice: ADVICE,
+    advice: adviceFor(config),
     restartUrls: join.length > 0 ? null : otherUrls(config),
     heartbeatIntervalMs,
     electionTimeoutMs,

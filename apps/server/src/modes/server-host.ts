@@ -6,7 +6,7 @@ import { decide } from '../bootstrap/decide.js';
 import { decideStart, withNonce } from '../bootstrap/decide-start.js';
 import { guardList } from '../bootstrap/list-guard.js';
 import { createProbe } from '../bootstrap/probe.js';
-import { ADVICE } from '../config/advice.js';
+import { adviceFor } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 import { identityOptions } from '../member/identity-options.js';
 import { prepareStorage } from '../member/open/open-member.js';
@@ -65,10 +65,11 @@ export function serverHost(deps: HostDeps): ServerHost {
       // The SRV records may have changed since the start, and a standby may know no other address.
       if (wasMember) await deps.discover();
       const security = ownSecurity(config(), deps);
+      const { recovery, join } = adviceFor(config());
       return {
         description: { ...standbyFromConfig(config(), []), hostReport: () => MachineSecurity.encode(security()) },
         connect: connectByRpc(peerPort.dial),
-        advice: { recovery: ADVICE.recovery, otherCluster: ADVICE.join, ...environment.standbyAdvice },
+        advice: { recovery, otherCluster: join, ...environment.standbyAdvice },
         onLeaderChange: () => clientPort.leaderChanged(),
       };
     },

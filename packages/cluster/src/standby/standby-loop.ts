@@ -18,7 +18,7 @@ import type { Logger } from '../runtime/logger.js';
 import { findOwnRecord } from './cluster-search.js';
 import type { Find, Link, StandbyMachine, Watch } from './contracts.js';
 import { VoterWatches } from './leader-watch.js';
-import { describeFailedSearch, describeOutage, type StandbyAdvice, WaitLog } from './wait-log.js';
+import { describeFailedSearch, describeOutage, OTHER_CLUSTER_RUNS, type StandbyAdvice, WaitLog } from './wait-log.js';
 
 export interface StandbyLoopDeps {
   readonly logger: Logger;
@@ -292,7 +292,8 @@ export class StandbyLoop {
     // An announcement that came meanwhile is newer than these reports.
     if (this.#round.signal.aborted) return null;
     this.#noteOthers(found);
-    this.#outage = best === null ? describeOutage(known, this.#deps.advice) : null;
+    const isBesideOther = this.#foreignUrls.length > 0;
+    this.#outage = best !== null ? null : isBesideOther ? OTHER_CLUSTER_RUNS : describeOutage(known, this.#deps.advice);
     if (best !== null) this.#unpublished = unpublishedIn(best);
     if (best !== null) this.#learn(best);
     else if (found.length === 0 && failures.size > 0)

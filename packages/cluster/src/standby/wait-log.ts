@@ -48,6 +48,10 @@ export interface StandbyAdvice extends Partial<Pick<Advice, 'recovery'>> {
   readonly otherCluster?: string;
 }
 
+/** The outage of a standby that finds another cluster in place of its own. */
+export const OTHER_CLUSTER_RUNS =
+  "this standby's cluster does not answer, but another one does; the standby's log says what to do";
+
 /** Null if it knows no voter. The text is short, since clients truncate the reason of a refused handshake. */
 export function describeOutage(members: readonly MemberView[], advice: StandbyAdvice = {}): string | null {
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name, id }) => name || id);
