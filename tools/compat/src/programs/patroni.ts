@@ -6,7 +6,7 @@ import { cacheFolder } from '@understudy/testbed';
 import { runAll } from '../run.js';
 import { LOGIN, type Program, ROUTE_NAMES, ROUTES, type Route } from './program.js';
 import type { Running } from './running.js';
-import { addressOf, PROGRAM_HOST, type Site } from './site.js';
+import { addressOf, FIRST_MACHINES, PROGRAM_HOST, type Site } from './site.js';
 
 const POSTGRES = '/usr/lib/postgresql';
 /** PostgreSQL refuses to run as root. Its processes end with their namespace. */
@@ -19,6 +19,9 @@ const AS_NOBODY = [
   '--kill-child',
   '--mount-proc',
 ] as const;
+
+/** It reads the members only every five minutes, so its list has the standby too. */
+const HOSTS = [...ROUTES.list, addressOf(FIRST_MACHINES.length + 1)];
 
 const commandOf = (name: string): string => join(cacheFolder('clients/patroni'), 'bin', name);
 
@@ -44,7 +47,11 @@ export class Patroni implements Program {
     this.#route = route;
     this.#nodes = [0, 1].map((node) => {
       const name = `patroni-${route}-${node}`;
-      const file = this.#configure(name, ROUTES[route], 2 * ROUTE_NAMES.indexOf(route) + node);
+      const file = this.#configure(
+        name,
+        route === 'list' ? HOSTS : ROUTES[route],
+        2 * ROUTE_NAMES.indexOf(route) + node,
+      );
       return site.spawn(PROGRAM_HOST, name, [...AS_NOBODY, commandOf('patroni'), file]);
     });
   }
