@@ -6,6 +6,7 @@ import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import type { Dial } from '@understudy/cluster/internal/peers';
 import { dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
+import { resetConnection } from '@understudy/rpc-server/internal';
 
 /** How long a former leader has to show that it is still there. */
 export const LIVENESS_TIMEOUT_MS = 700;
@@ -30,7 +31,7 @@ export class UnreachableMembers {
     for (const [origin, open] of this.#connections) {
       if (leaderUrl !== undefined && origin === new URL(leaderUrl).origin) continue;
       void isUnreachable(origin, dial, timeoutMs).then((unreachable) => {
-        if (unreachable) for (const connection of [...open]) connection.destroy();
+        if (unreachable) for (const connection of [...open]) resetConnection(connection);
       });
     }
   }

@@ -106,7 +106,7 @@ export class VoterConnection implements RpcTarget {
     const socket = this.#socket;
     const { received } = socket;
     const check = (): void => {
-      if (socket.received === received) socket.close(`${this.url} does not answer`);
+      if (socket.received === received) socket.reset(`${this.url} does not answer`);
     };
     socket.session.ping().catch(() => undefined);
     // If this process was blocked, the answer may have arrived already: the socket is read first.

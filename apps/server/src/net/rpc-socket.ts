@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { Dial } from '@understudy/cluster/internal/peers';
 import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
 import { connectVerified, dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
+import { resetConnection } from '@understudy/rpc-server/internal';
 import { type ClientOptions, WebSocket } from 'ws';
 import { verifiedBy } from './dial.js';
 
@@ -91,6 +92,12 @@ export class RpcSocket {
     this.#settleClosed(reason);
     this.session.close(new Error(reason));
     this.#socket.terminate();
+  }
+
+  /** Like `close`, and requests that the member has not received yet are discarded. */
+  reset(reason: string): void {
+    if (this.#line !== null) resetConnection(this.#line);
+    this.close(reason);
   }
 
   /** The session sends its first frame before the socket is open; it is held until then. */

@@ -7,7 +7,7 @@ import { reserveTurn } from '@understudy/protocol/internal';
 import { Http2Client } from '../http2/http2-client.js';
 import type { ReceiveLimits } from '../http2/http2-endpoint.js';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { dialSocket, type ForwardOptions } from './member-socket.js';
+import { dialSocket, type ForwardOptions, resetConnection } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
 import { verifyHttp2 } from './verified-dial.js';
 
@@ -31,19 +31,17 @@ export async function dialFirst(
   await reserveTurn();
   return new Promise((resolve) => {
     const dial = (target: URL, end: DialEnd): Socket => {
-      const { socket, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options);
-      socket.once('close', end.failed);
-      socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
+      const { tcp, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options, (socket) => {
         const client = new Http2Client(socket, target, options.onDefect, MEMBER_LIMITS);
         verifyHttp2(client, target, options, () => {
-          if (socket.destroyed) return;
+          if (socket.destroyed || tcp.destroyed) return;
           answered();
           end.answered();
           closeWhenSilent(client, socket);
           resolve(client);
         });
       });
-      return socket;
+      return tcp.once('close', end.failed);
     };
     dialStaggered(targets, dial, () => resolve(null));
   });
@@ -57,7 +55,7 @@ export async function dialFirst(
 function closeWhenSilent(client: Http2Client, socket: Socket): void {
   let readBytes = -1;
   const check = (): void => {
-    if (socket.bytesRead === readBytes && !client.isHeld) socket.destroy();
+    if (socket.bytesRead === readBytes && !client.isHeld) resetConnection(socket);
     else client.measureRoundTrip();
     // The silence of a connection that is not read proves nothing.
     readBytes = client.isHeld ? -1 : socket.bytesRead;

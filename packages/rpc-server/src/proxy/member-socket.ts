@@ -1,5 +1,5 @@
 /** The connection from a standby to the client port of a member, and what the owner of the standby may add to it. */
-import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
+import { connect as connectTcp, isIP, type LookupFunction, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { DescriptorReserve } from '../http/descriptor-reserve.js';
 import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
@@ -44,29 +44,56 @@ export function markOf({ standby }: ForwardOptions): string {
   return standby?.() ?? '1';
 }
 
+/** The TCP connection under each socket that was dialled. Node cannot reset a TLS socket itself. */
+const tcpOf = new WeakMap<object, Socket>();
+
 /**
- * The socket is destroyed unless `answered` is called in time. A connection alone is no answer: the kernel accepts it
- * for a process that stands still.
+ * Calls `onOpen` with the socket that carries the data. The returned `tcp` closes with it, and is destroyed unless
+ * `answered` is called in time. A connection alone is no answer: the kernel accepts it for a process that stands still.
  */
 export function dialSocket(
   target: URL,
   tls: (Partial<DialTls> & { readonly ALPNProtocols?: string[] }) | undefined,
   { lookup, connect, onConnection, outage, reserve }: ForwardOptions,
-): { readonly socket: Socket; answered(): void } {
+  onOpen: (socket: Socket) => void,
+): { readonly tcp: Socket; answered(): void } {
   const secure = target.protocol === 'https:';
   const host = target.hostname.replace(/^\[|\]$/g, '');
   const timeoutMs = outage?.() ? OUTAGE_DIAL_TIMEOUT_MS : DIAL_TIMEOUT_MS;
-  const deadline = dialDeadline(timeoutMs, () => socket.destroy(), lookup);
+  const deadline = dialDeadline(timeoutMs, () => tcp.destroy(), lookup);
   const address = { host, port: Number(target.port || (secure ? 443 : 80)), lookup: deadline.lookup };
-  const socket = secure
-    ? connectTls({ ...tls, ...address, ...(isIP(host) === 0 ? { servername: host } : {}) })
-    : (connect ?? connectTcp)(address);
-  socket.setNoDelay(true);
-  enableTcpKeepAlive(socket);
-  reserve?.protectDial(socket);
+  const tcp = ((secure ? undefined : connect) ?? connectTcp)(address);
+  tcp.setNoDelay(true);
+  enableTcpKeepAlive(tcp);
+  reserve?.protectDial(tcp);
   // An error is followed by 'close'.
-  socket.on('error', () => undefined);
-  socket.once('close', deadline.cancel);
-  onConnection?.(target, socket);
-  return { socket, answered: deadline.cancel };
+  tcp.on('error', () => undefined).once('close', deadline.cancel);
+  const use = (socket: Socket, openEvent: string): void => {
+    tcpOf.set(socket, tcp);
+    socket.once(openEvent, () => socket.destroyed || onOpen(socket));
+    onConnection?.(target, socket);
+  };
+  const startTls = (): void => {
+    if (tcp.destroyed) return;
+    const socket = connectTls({ ...tls, host, socket: tcp, ...(isIP(host) === 0 ? { servername: host } : {}) });
+    use(
+      socket.on('error', () => undefined),
+      'secureConnect',
+    );
+  };
+  if (secure) tcp.once('connect', startTls);
+  else use(tcp, 'connect');
+  return { tcp, answered: deadline.cancel };
+}
+
+/**
+ * Ends a connection of `dialSocket` to a member that does not answer, and discards what the member has not received.
+ * After a plain close, the kernel would deliver those requests when the member returns, although their callers were
+ * told of a failure and have gone on. A late unlock then releases the caller's next lock.
+ */
+export function resetConnection(connection: { destroy(): unknown; readonly writableEnded?: boolean }): void {
+  const tcp = tcpOf.get(connection);
+  // Node resets neither a connection that is not open yet, nor one that is being shut down.
+  if (tcp instanceof Socket && !tcp.connecting && !tcp.destroyed && !connection.writableEnded) tcp.resetAndDestroy();
+  else connection.destroy();
 }

@@ -40,21 +40,25 @@ export function dialVerified(
   outcome: DialOutcome,
 ): Dialling {
   const { verify } = options;
-  const { socket, answered } = dialSocket(target, tls, options);
-  const failed = (): void => outcome.failed(socket);
-  const verified = (): void => outcome.verified(socket.off('close', failed), answered);
-  socket.once('close', failed);
-  if (verify === undefined) return socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', verified);
-  let current: Dialling | null = socket;
-  askIdentity(socket, target, async (head) => {
-    const verdict = verify(target, IDENTITY_LINE.exec(head)?.[1]);
-    if (!ENDS_CONNECTION.test(head)) return settle(socket, verdict, verified);
-    // A proxy without keep-alive takes one request on each connection, so the proof can only be of a moment before.
-    socket.off('close', failed).destroy();
-    if ((await verdict.catch(() => false)) && current !== null)
-      current = dialVerified(target, tls, { ...options, verify: undefined }, outcome);
-    else failed();
+  const { tcp, answered } = dialSocket(target, tls, options, (socket) => {
+    const verified = (): void => {
+      if (tcp.destroyed) return;
+      tcp.off('close', failed);
+      outcome.verified(socket, answered);
+    };
+    if (verify === undefined) return verified();
+    askIdentity(socket, target, async (head) => {
+      const verdict = verify(target, IDENTITY_LINE.exec(head)?.[1]);
+      if (!ENDS_CONNECTION.test(head)) return settle(socket, verdict, verified);
+      // A proxy without keep-alive takes one request on each connection, so the proof can only be of a moment before.
+      tcp.off('close', failed).destroy();
+      if ((await verdict.catch(() => false)) && current !== null)
+        current = dialVerified(target, tls, { ...options, verify: undefined }, outcome);
+      else failed();
+    });
   });
+  const failed = (): void => outcome.failed(tcp);
+  let current: Dialling | null = tcp.once('close', failed);
   return {
     destroy: () => {
       current?.destroy();
