@@ -49,13 +49,14 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   readonly #member: Member;
   readonly #port: ForwardingPort;
   readonly #bootstrap: OpenMember['founding'];
+  readonly #files: OpenMember['files'];
   readonly #search: Find;
   readonly #connections = new Set<VoterConnection>();
   /** When each client URL last failed, on the clock of `performance.now()`. */
   readonly #failedAtMs = new Map<string, number>();
   /** What others report. It counts until the member's own state is as new. */
   #reported: ClusterReport | null;
-  /** Set while the others are asked, after a restart. */
+  /** Set while the others are asked for this member's role. */
   #asking: Promise<void> | null = null;
 
   constructor(member: Member, deps: LearnerForwardingDeps) {
@@ -63,6 +64,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     this.#member = member;
     this.#port = deps.clientPort;
     this.#bootstrap = deps.founding;
+    this.#files = deps.files;
     this.#search = searchCluster(deps.peerPort.dial);
     // The previous mode may have been in another cluster, whose indexes say nothing about this one.
     const previous = this.#port.cluster;
@@ -75,8 +77,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     state.on('members', () => {
       if (this.#isLeaving) this.#port.forwardNewConnections();
     });
-    if (this.#record === undefined && this.#reportedSelf === undefined) void this.#askWhoAdded(deps);
-    else this.#askWhetherSwappedOut();
+    this.#askForRole();
   }
 
   get cluster(): ClusterReport | null {
@@ -200,20 +201,26 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     if (this.#member.node.leader === 0) return;
     const [leaderUrl] = this.#port.targets();
     this.#failedAtMs.clear();
-    this.#askWhetherSwappedOut();
+    this.#askForRole();
     this.#port.leaderChanged();
     const timeoutMs = peerTimeoutMs(this.#member.config, LIVENESS_TIMEOUT_MS);
     for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfUnresponsive(timeoutMs);
   }
 
-  /** A learner that restarts before it has its own record does not know who has added it, nor where clients go. */
-  async #askWhoAdded({ files }: LearnerForwardingDeps): Promise<void> {
-    const known = await readKnownMembers(files.folder, files.disk).catch(() => null);
-    const others = known?.members.filter(({ id }) => id !== this.#member.id) ?? [];
-    if (others.length === 0 || this.#record !== undefined) return;
-    this.#asking = this.#ask(others).then(() => {
-      this.#asking = null;
-    });
+  #askForRole(): void {
+    if (this.#record !== undefined) this.#askWhetherSwappedOut();
+    else if (this.#reportedSelf === undefined && !hasLeft(this.#member.id, this.#member.state)) this.#askWhoAdded();
+  }
+
+  /** A learner without its own record does not know who has added it, nor where clients go. Calls wait for the answer. */
+  #askWhoAdded(): void {
+    this.#asking ??= readKnownMembers(this.#files.folder, this.#files.disk)
+      .catch(() => null)
+      .then(async (known) => {
+        if (this.#record === undefined)
+          await this.#ask(known?.members.filter(({ id }) => id !== this.#member.id) ?? []);
+        this.#asking = null;
+      });
   }
 
   /**
