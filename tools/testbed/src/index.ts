@@ -21,7 +21,7 @@ export {
   unpackRelease,
 } from './releases.js';
 export type { Variation } from './same-output.js';
-export { MAX_SEED, seededRandom, testSeed } from './seed.js';
+export { MAX_SEED, seededRandom, shuffled, testSeed } from './seed.js';
 export { type Exit, ServerProcess } from './server-process.js';
 export { type Size, sized } from './size.js';
 export { slowness, timed } from './slowness.js';

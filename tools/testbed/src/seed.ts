@@ -20,3 +20,11 @@ export function seededRandom(): () => number {
     return state.readUInt32BE() / 2 ** 32;
   };
 }
+
+/** Returns a copy in an order that `random` decides. */
+export function shuffled<T>(items: readonly T[], random: () => number): T[] {
+  return items
+    .map((item) => ({ item, rank: random() }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ item }) => item);
+}

@@ -1,6 +1,6 @@
 // The guide's cluster on booted hosts, through power cuts, late networks, failovers and reinstalls. The only right
 // outcomes are the old data, and a wait that says why.
-import { seededRandom, sized, waitUntil } from '@understudy/testbed';
+import { seededRandom, shuffled, sized, waitUntil } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { describeManual, Operator, read, START_VOTERS, VOTER_NAMES, withFolder } from './manual.js';
 
@@ -102,17 +102,12 @@ describeManual('hosts that boot', () => {
     'serves the old data or waits, after random failovers and reinstalls, round %d',
     async () => {
       const hosts = [1, 2, 3, 4, 5, 6];
-      const shuffled = (some: readonly number[]) =>
-        some
-          .map((n) => [random(), n] as const)
-          .sort(([a], [b]) => a - b)
-          .map(([, n]) => n);
       const operator = await cluster(hosts);
-      const lost = shuffled([1, 2, 3]).slice(0, Math.floor(random() * 4));
+      const lost = shuffled([1, 2, 3], random).slice(0, Math.floor(random() * 4));
       for (const n of lost) await lose(operator, n, { removes: random() < 0.5 });
       // The cluster keeps its quorum: at most one of its voters is reinstalled.
       const voters = (await operator.run(4, ASK_N4 + VOTER_NAMES)).match(/\d/g)?.map(Number) ?? [];
-      const kept = shuffled(voters).slice(1);
+      const kept = shuffled(voters, random).slice(1);
       const reinstalled = hosts.filter((n) => !kept.includes(n) && random() < 0.7);
       await reinstall(operator, reinstalled);
 

@@ -2,7 +2,15 @@
 // or a wait that says why.
 import { mkdirSync, renameSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { lacksReleases, releasedServer, seededRandom, sized, waitUntil, whyNoMachines } from '@understudy/testbed';
+import {
+  lacksReleases,
+  releasedServer,
+  seededRandom,
+  shuffled,
+  sized,
+  waitUntil,
+  whyNoMachines,
+} from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import { FolderHosts } from './folder-hosts.js';
 
@@ -174,17 +182,12 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
   });
 
   const random = seededRandom();
-  const shuffled = (all: readonly number[]): number[] =>
-    all
-      .map((n) => ({ n, order: random() }))
-      .sort((a, b) => a.order - b.order)
-      .map(({ n }) => n);
   const runs = Array.from({ length: sized({ smallest: 2, full: 12 }) }, () => ({
     listed: (random() < 0.5 ? BY_ADDRESS : BY_NAME).slice(0, random() < 0.3 ? 1 : 3),
     failovers: Math.floor(4 * random()),
     // The listed machines are the dangerous ones, so they fail first and are reinstalled more often.
-    failing: [...shuffled(FIRST), ...shuffled(LATER)],
-    reinstalled: shuffled([...FIRST.filter(() => random() < 0.8), ...LATER.filter(() => random() < 0.3)]),
+    failing: [...shuffled(FIRST, random), ...shuffled(LATER, random)],
+    reinstalled: shuffled([...FIRST.filter(() => random() < 0.8), ...LATER.filter(() => random() < 0.3)], random),
     delaysMs: [...FIRST, ...LATER].map(() => (random() < 0.5 ? 0 : 5000 * random())),
   }));
 

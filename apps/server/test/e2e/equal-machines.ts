@@ -1,5 +1,5 @@
 /** Machines that are given the same flags: the first of them become the voters of a new cluster, the rest stand by. */
-import { freePorts, seededRandom, TestCluster, type TestMember } from '@understudy/testbed';
+import { freePorts, seededRandom, shuffled, TestCluster, type TestMember } from '@understudy/testbed';
 
 export interface EqualMachines {
   readonly cluster: TestCluster;
@@ -25,10 +25,7 @@ export async function equalMachines(
 
 const random = seededRandom();
 
-/** Any order will do, and another one each time. */
-export function shuffled<T>(items: readonly T[]): T[] {
-  return items
-    .map((item) => ({ item, at: random() }))
-    .sort((a, b) => a.at - b.at)
-    .map(({ item }) => item);
+/** Starts the machines in another order each time. */
+export function startInAnyOrder(machines: readonly TestMember[]): void {
+  for (const machine of shuffled(machines, random)) machine.process.start();
 }

@@ -1,7 +1,7 @@
 import { Client } from '@understudy/client';
 import { type TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
-import { equalMachines, shuffled } from './equal-machines.js';
+import { equalMachines, startInAnyOrder } from './equal-machines.js';
 import { LadderView } from './ladder-view.js';
 import { SteadyWriter } from './steady-writer.js';
 
@@ -14,7 +14,7 @@ describe('twenty machines that are started at once with the same flags', { timeo
     const begun = await equalMachines(20, 3, 'activeSize=3 standbySyncInterval=1s');
     cluster = begun.cluster;
     const ladder = new LadderView(cluster);
-    for (const machine of shuffled(begun.machines)) machine.process.start();
+    startInAnyOrder(begun.machines);
     await ladder.voters(['m1', 'm2', 'm3'], 180_000);
     await ladder.standingBy(
       begun.machines.slice(3).map(({ name }) => name),

@@ -1,7 +1,7 @@
 import { Client } from '@understudy/client';
 import { type TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
-import { equalMachines, shuffled } from './equal-machines.js';
+import { equalMachines, startInAnyOrder } from './equal-machines.js';
 import { LadderView } from './ladder-view.js';
 import { SteadyWriter } from './steady-writer.js';
 
@@ -18,12 +18,12 @@ describe('machines that are started at once, all with the same flags', { timeout
       await ladder.voters(['m1', 'm2', 'm3'], 60_000);
       await ladder.standingBy(['m4', 'm5', 'm6'], 60_000);
     };
-    for (const machine of shuffled(begun.machines)) machine.process.start();
+    startInAnyOrder(begun.machines);
     await settled();
     const client = new Client({ endpoints: cluster.endpoints.slice(0, 3) }, { timeoutMs: 20_000 });
     await client.put('before', 'the night');
     await Promise.all(begun.machines.map((machine) => machine.process.end('SIGKILL')));
-    for (const machine of shuffled(begun.machines)) machine.process.start();
+    startInAnyOrder(begun.machines);
     await client.put('after', 'the night', { timeoutMs: 60_000 });
     expect((await client.get('before')).kv?.text()).toBe('the night');
     await settled();

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { Client } from '@understudy/client';
 import { slowness, TestCluster, type TestMember, timed, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
-import { equalMachines, shuffled } from './equal-machines.js';
+import { equalMachines, startInAnyOrder } from './equal-machines.js';
 import { LadderView } from './ladder-view.js';
 import { WriteLoad } from './write-load.js';
 
@@ -42,7 +42,7 @@ describe('a full outage of five voters and ten standbys', { timeout: 240_000 }, 
     await client.put('before', 'the outage');
     await Promise.all(machines.map((machine) => machine.process.end('SIGKILL')));
     const slow = await slowness();
-    for (const machine of shuffled(machines)) machine.process.start();
+    startInAnyOrder(machines);
     const quorum = waitUntil(
       'a quorum listens',
       async () => (await Promise.all(voters.map(listens))).filter(Boolean).length >= 3,

@@ -1,5 +1,7 @@
 /** What happens to a cluster over the years, as steps of a trial. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { shuffled } from '@understudy/testbed';
 import type { Balancer } from './balancer.js';
 import { addressOf, FIRST_MACHINES, type Role, type Site, TOKEN_TTL_S } from './site.js';
 import type { Trial } from './trial.js';
@@ -19,12 +21,7 @@ export class Operator {
 
   /** Takes every kind of step in a random order, until none of the first machines is left. */
   async replaceAll(random: () => number): Promise<void> {
-    const shuffled = <T>(list: readonly T[]): T[] =>
-      list
-        .map((item) => ({ item, rank: random() }))
-        .sort((a, b) => a.rank - b.rank)
-        .map(({ item }) => item);
-    const [drained, lost, last] = shuffled(FIRST_MACHINES) as [number, number, number];
+    const [drained, lost, last] = shuffled(FIRST_MACHINES, random) as [number, number, number];
     const steps = [
       () => this.restartAll(),
       () => this.killLeader(),
@@ -35,7 +32,7 @@ export class Operator {
       () => this.drain(drained),
       () => this.lose(lost),
     ];
-    for (const step of shuffled(steps)) await step();
+    for (const step of shuffled(steps, random)) await step();
     // A new machine finds the cluster through a listed one, so the last of those stays until all are added.
     await (random() < 0.5 ? this.drain(last) : this.lose(last));
     await this.restartAll();
