@@ -7,6 +7,7 @@ import {
   etcdErrors,
   FilterType,
   RpcError,
+  StatusCode,
   type WatchCancelRequest,
   type WatchCreateRequest,
   type WatchRequest,
@@ -144,11 +145,23 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     this.#access
       .demand(AUTHORIZED_AS, request, this.#call)
       .then(() => this.#create(request))
-      .catch((error: unknown) => this.#refuse(reasonOf(error)))
+      .catch((error: unknown) => this.#notCreated(toRpcError(error)))
       .finally(() => {
         this.#pending -= 1;
         this.#endIfOver();
       });
+  }
+
+  /** Clients never retry a cancelled watch. So a member that cannot decide ends the stream, which they resume. */
+  #notCreated(error: RpcError): void {
+    if (error.code === StatusCode.UNAVAILABLE) this.#fail(error);
+    else this.#refuse(reasonOf(error));
+  }
+
+  #fail(error: RpcError): void {
+    if (this.#closed) return;
+    this.#sink.end(error);
+    this.onClose();
   }
 
   /** Must run in the turn in which the caller was permitted to watch this. */
@@ -295,10 +308,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     if (this.#full) {
       this.#backlog.push(response);
       this.#member.metrics.counts.pendingEvents += response.events.length;
-      if (this.#backlog.length > MAX_BACKLOG) {
-        this.#sink.end(RpcError.from(etcdErrors.tooManyRequests));
-        this.onClose();
-      }
+      if (this.#backlog.length > MAX_BACKLOG) this.#fail(RpcError.from(etcdErrors.tooManyRequests));
     } else if (!this.#sink.send(response)) {
       this.#full = true;
     }

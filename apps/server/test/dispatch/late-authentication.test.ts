@@ -8,12 +8,14 @@ import {
   AlarmAction,
   AuthService,
   ClusterService,
+  etcdErrors,
   isReadOnlyCall,
   KVService,
   LeaseService,
   type MethodDescriptor,
   PutRequest,
   RpcError,
+  StatusCode,
   services,
   WatchCreateRequest,
   WatchRequest,
@@ -223,6 +225,20 @@ describe('a refusal', () => {
     });
     table.add(KVService.methods.range, async () => KVService.methods.range.output.create());
     await expect(ask(KVService.methods.range)).rejects.toMatchObject({ text: 'no leader' });
+  });
+
+  it('of a watch that the cluster cannot confirm ends the stream, which clients resume elsewhere', async () => {
+    enable();
+    Object.assign(member, { readBarrier: () => Promise.reject(RpcError.from(etcdErrors.stopped)) });
+    addWatchService(table, member, access);
+    const [open] = [...table.streams.values()];
+    const first = new Promise((resolve) => {
+      const sink = { send: (message: object) => resolve(message) === undefined, end: resolve };
+      const createRequest = WatchCreateRequest.create({ key: Buffer.from('a') });
+      open?.(sink, { raw: null, timeoutMs: undefined }).onMessage(WatchRequest.create({ createRequest }));
+    });
+    expect(await first).toMatchObject({ code: StatusCode.UNAVAILABLE, text: etcdErrors.stopped.text });
+    expect(member.metrics.counts.watchStreams).toBe(0);
   });
 });
 

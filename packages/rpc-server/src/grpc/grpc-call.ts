@@ -4,6 +4,8 @@
  */
 import { gunzipSync } from 'node:zlib';
 import {
+  AuthService,
+  etcdErrorName,
   etcdErrors,
   GrpcMessageReader,
   type MethodDescriptor,
@@ -97,7 +99,19 @@ export abstract class GrpcCall implements Call, StreamListener {
   protected finish(status: Status | undefined): void {
     this.over = true;
     if (status === undefined) this.stream.end(OK_TRAILERS);
-    else failAnswer(this.stream, status, this.isWithinMessage);
+    else failAnswer(this.stream, this.#forClient(status), this.isWithinMessage);
+  }
+
+  /**
+   * etcd's Go client logs in whenever it resumes a watch. If that login fails with one of etcd's own texts, the client
+   * loses the code, and ends the watch for good. With any other text it tries again. A caller that requires a leader
+   * has asked for the end.
+   */
+  #forClient(status: Status): Status {
+    const { code, text } = status;
+    if (code !== StatusCode.UNAVAILABLE || this.method.path !== AuthService.methods.authenticate.path) return status;
+    if (etcdErrorName(text) === undefined || (this.requireLeader && text === etcdErrors.noLeader.text)) return status;
+    return { code, text: `understudy: the login has failed, and may be retried: ${text}` };
   }
 
   protected logDefect(error: unknown): void {
