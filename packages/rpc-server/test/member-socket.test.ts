@@ -1,5 +1,8 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
 import { dialSocket, resetConnection } from '../src/proxy/member-socket.js';
@@ -29,4 +32,17 @@ it.each(['http', 'https'])('a connection by %s is reset, so the kernel sends not
   resetConnection(socket);
   await expect(once(atMember, 'end')).rejects.toMatchObject({ code: 'ECONNRESET' });
   await closed;
+});
+
+it("a connection over the owner's unix socket is closed", async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'member-socket-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'socket');
+  const server = createServer((accepted) => accepted.resume());
+  await once(server.listen(path), 'listening');
+  onTestFinished(() => void server.close());
+  const options = { connect: () => connect(path) };
+  const socket = await new Promise<Socket>((resolve) => dialSocket(new URL('http://n1'), undefined, options, resolve));
+  resetConnection(socket);
+  expect(socket.destroyed).toBe(true);
 });

@@ -1,5 +1,5 @@
 /** The connection from a standby to the client port of a member, and what the owner of the standby may add to it. */
-import { connect as connectTcp, isIP, type LookupFunction, Socket } from 'node:net';
+import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { DescriptorReserve } from '../http/descriptor-reserve.js';
 import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
@@ -44,7 +44,7 @@ export function markOf({ standby }: ForwardOptions): string {
   return standby?.() ?? '1';
 }
 
-/** The TCP connection under each socket that was dialled. Node cannot reset a TLS socket itself. */
+/** The TCP connection under each socket that was dialled. Node can reset neither TLS nor what `connect` may return. */
 const tcpOf = new WeakMap<object, Socket>();
 
 /**
@@ -62,14 +62,15 @@ export function dialSocket(
   const timeoutMs = outage?.() ? OUTAGE_DIAL_TIMEOUT_MS : DIAL_TIMEOUT_MS;
   const deadline = dialDeadline(timeoutMs, () => tcp.destroy(), lookup);
   const address = { host, port: Number(target.port || (secure ? 443 : 80)), lookup: deadline.lookup };
-  const tcp = ((secure ? undefined : connect) ?? connectTcp)(address);
+  const isOwnDial = secure || connect === undefined;
+  const tcp = isOwnDial ? connectTcp(address) : connect(address);
   tcp.setNoDelay(true);
   enableTcpKeepAlive(tcp);
   reserve?.protectDial(tcp);
   // An error is followed by 'close'.
   tcp.on('error', () => undefined).once('close', deadline.cancel);
   const use = (socket: Socket, openEvent: string): void => {
-    tcpOf.set(socket, tcp);
+    if (isOwnDial) tcpOf.set(socket, tcp);
     socket.once(openEvent, () => socket.destroyed || onOpen(socket));
     onConnection?.(target, socket);
   };
@@ -94,6 +95,6 @@ export function dialSocket(
 export function resetConnection(connection: { destroy(): unknown; readonly writableEnded?: boolean }): void {
   const tcp = tcpOf.get(connection);
   // Node resets neither a connection that is not open yet, nor one that is being shut down.
-  if (tcp instanceof Socket && !tcp.connecting && !tcp.destroyed && !connection.writableEnded) tcp.resetAndDestroy();
+  if (tcp !== undefined && !tcp.connecting && !tcp.destroyed && !connection.writableEnded) tcp.resetAndDestroy();
   else connection.destroy();
 }
