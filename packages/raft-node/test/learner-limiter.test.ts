@@ -31,6 +31,7 @@ class Leader {
       raw: this.raw as unknown as RawNode,
       learners: () => [LEARNER],
       isSending: () => this.feeding,
+      shareOf: () => 1,
       isLive: (id) => id !== 3 || !this.silentVoter,
       now: () => this.now,
     },

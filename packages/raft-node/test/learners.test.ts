@@ -178,4 +178,31 @@ describe('a learner that joins', () => {
       expect(most).toBe(maxLearnerSnapshots);
     }
   });
+
+  test('says for whom it waits, and begins at once when it becomes urgent', () => {
+    const { cluster, leader } = large(2, { node: { learnerBytesPerSecond: 128 * KIB } });
+    const peer = (id: number) => leader.core.status().peers.find((one) => one.id === id);
+    for (const id of [4, 5]) {
+      cluster.start(id);
+      cluster.settle(cluster.changeMembership(leader.id, join(id)));
+      cluster.time.run(300);
+    }
+    expect([peer(4)?.state, peer(5)?.state, peer(5)?.waitsForId]).toEqual(['snapshot', 'probe', 4]);
+    leader.core.prioritizeLearners([5]);
+    cluster.time.run(300);
+    expect([peer(4)?.state, peer(5)?.state, peer(5)?.waitsForId]).toEqual(['snapshot', 'snapshot', 0]);
+    expect(leader.core.maxQueueDelayMs(5, 'snapshot')).toBeGreaterThan(leader.core.maxQueueDelayMs(4, 'snapshot'));
+    expect(cluster.time.runUntil(() => [4, 5].every((id) => peer(id)?.lag === 0), 20_000)).toBe(true);
+  });
+
+  test('has a limit on its queue in the network until it has caught up, unlike a voter that keeps up', () => {
+    const { cluster, leader } = large(1_000, { node: { learnerBytesPerSecond: 128 * KIB } });
+    const isLimited = (id: number) => Number.isFinite(leader.core.maxQueueDelayMs(id, 'bulk'));
+    cluster.start(4);
+    cluster.settle(cluster.changeMembership(leader.id, join(4)));
+    cluster.time.run(1_000);
+    expect([1, 2, 3, 4].filter(isLimited)).toEqual([4]);
+    cluster.time.run(10_000);
+    expect(isLimited(4)).toBe(false);
+  });
 });

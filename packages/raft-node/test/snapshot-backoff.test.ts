@@ -13,7 +13,7 @@ function askRepeatedly(failing: 'open' | 'stream'): { opened: number; closed: nu
   const sender = new SnapshotSender(
     {
       ...{ self: 1, firstIndex: () => 1, spendOnLearner: () => 0, delegate: null, confState: () => META.confState },
-      ...{ sent: ignore, report: ignore, warn: ignore },
+      ...{ sent: ignore, report: ignore, warn: ignore, isUrgent: () => false },
       stateMachine: {
         durable: META,
         openSnapshot: (done) => {

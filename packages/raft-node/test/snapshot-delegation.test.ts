@@ -31,11 +31,11 @@ const change = (type: ConfChangeType, nodeId: number) => ({
 const KIB = 1024;
 
 /** Three voters, and a learner 4 that has just been added and needs a snapshot. */
-function joining(options: ConstructorParameters<typeof VirtualCluster>[0] = {}) {
+function joining(options: ConstructorParameters<typeof VirtualCluster>[0] = {}, entryBytes = KIB) {
   const cluster = new VirtualCluster({ latencyMs: 5, ...options, node: { ...node, ...options.node } });
   cluster.bootstrap([1, 2, 3]);
   const leader = cluster.elect();
-  for (let i = 0; i < 60; i++) cluster.settle(cluster.propose(leader.id, `${i} ${'x'.repeat(KIB)}`));
+  for (let i = 0; i < 60; i++) cluster.settle(cluster.propose(leader.id, `${i} ${'x'.repeat(entryBytes)}`));
   cluster.time.run(500);
   const learner = cluster.start(4);
   cluster.settle(cluster.changeMembership(leader.id, change(ConfChangeType.AddLearnerNode, 4)));
@@ -44,6 +44,43 @@ function joining(options: ConstructorParameters<typeof VirtualCluster>[0] = {}) 
 }
 
 const slow = { learnerBytesPerSecond: 64 * KIB, learnerMinBytesPerSecond: 64 * KIB };
+
+describe('a source that is cut off from the leader', () => {
+  /** A snapshot of 30 s, whose source is cut off after `workedMs`. */
+  function cutOff(workedMs: number) {
+    const { cluster, leader, learner, snapshot } = joining({ node: slow }, 32 * KIB);
+    expect(cluster.time.runUntil(() => (snapshot()?.sentBytes ?? 0) > 0, 5_000)).toBe(true);
+    cluster.time.run(workedMs);
+    const source = snapshot()?.source ?? 0;
+    cluster.cut(source, leader.id);
+    cluster.cut(leader.id, source);
+    return { cluster, leader, learner, snapshot, source };
+  }
+
+  test('finishes a long snapshot, if the outage is shorter than its work so far', () => {
+    const { cluster, leader, learner, snapshot, source } = cutOff(10_000);
+    cluster.time.run(8_000);
+    cluster.heal();
+    cluster.time.run(3_000);
+    expect(snapshot()?.source).toBe(source);
+    expect(cluster.time.runUntil(() => learner.snapshotsInstalled === 1, 15_000)).toBe(true);
+    expect(leader.core.status().peers.at(-1)?.failedSnapshots).toBe(0);
+  });
+
+  test.each([
+    [0, 2_200],
+    [10_000, 10_500],
+  ])('after %d ms of work is given up within %d ms', (workedMs, withinMs) => {
+    const { cluster, snapshot, source } = cutOff(workedMs);
+    expect(cluster.time.runUntil(() => snapshot()?.source !== source, withinMs)).toBe(true);
+  });
+
+  test('is given up at once if its process is known to have ended', () => {
+    const { leader, snapshot, source } = cutOff(10_000);
+    leader.core.peerDead(source);
+    expect(snapshot()).toBeNull();
+  });
+});
 
 describe('a learner that a voter feeds', () => {
   test('gets its snapshot from it, answers the leader, and goes on from the log of the leader', () => {
@@ -73,7 +110,7 @@ describe('a learner that a voter feeds', () => {
     cluster.crash(snapshot()?.source ?? 0);
     expect(cluster.time.runUntil(() => snapshot()?.source === leader.id, 10_000)).toBe(true);
     expect(cluster.time.runUntil(() => learner.machine.list.length === 60, 10_000)).toBe(true);
-    expect(leader.warnings.join()).toContain('has not reported on it for too long');
+    expect(leader.warnings.join()).toContain('has ended');
   });
 
   test('gets its snapshot from the leader if the source cannot reach it', () => {
@@ -126,7 +163,10 @@ describe('a leader that looks for a source', () => {
     const sink = { onRequest: (to: number) => void sentTo.push(to), onStatus: () => {}, onCancel: () => {} };
     const onRate = (to: number, _: number, bytesPerSecond: number) => void paces.push(`${to} ${bytesPerSecond}`);
     const send = (to: number, body: Uint8Array) => decodeDelegation(to, body, { ...sink, onRate });
-    const requests = new SnapshotDelegation({ self: 1, raw, run: 1, isLive, rate: () => rate, send }, 10);
+    const requests = new SnapshotDelegation(
+      { self: 1, raw, run: 1, isLive, isMember: () => true, rate: () => rate, shareOf: () => 1, send },
+      { silenceTicks: 10, outageTicks: 600 },
+    );
     const message = new Message(MessageType.Snap, 7, 1, 3);
     message.snapshot = { index: 40, term: 3, confState: EMPTY_CONF_STATE, data: new Uint8Array(0) };
     const begin = () =>

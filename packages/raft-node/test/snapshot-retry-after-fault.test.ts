@@ -6,8 +6,8 @@ const PEER = 2;
 it('retries a snapshot as soon as the fault of its peer ends, once for each streak of failures', () => {
   const backoff = new SnapshotBackoff();
   const waitsAfterFault = (): boolean => {
-    backoff.failed(PEER, 'disk full', 0);
-    backoff.failed(PEER, 'disk full', 0);
+    backoff.failed(PEER, 'disk full');
+    backoff.failed(PEER, 'disk full');
     backoff.faultEnded(PEER);
     return backoff.isWaiting(PEER);
   };
@@ -18,17 +18,19 @@ it('retries a snapshot as soon as the fault of its peer ends, once for each stre
 
 it('names the last cause from the second failure in a row, until a snapshot succeeds', () => {
   const backoff = new SnapshotBackoff();
-  backoff.failed(PEER, 'restarted', 0);
-  expect(backoff.repeatedFailure(PEER, 0)).toBeNull();
-  backoff.failed(PEER, 'disk full', 0);
-  expect(backoff.repeatedFailure(PEER, 0)).toBe('disk full');
+  backoff.failed(PEER, 'restarted');
+  expect(backoff.repeatedFailure(PEER)).toBeNull();
+  backoff.failed(PEER, 'disk full');
+  expect(backoff.repeatedFailure(PEER)).toBe('disk full');
   backoff.succeeded(PEER);
-  expect(backoff.repeatedFailure(PEER, 0)).toBeNull();
+  expect(backoff.repeatedFailure(PEER)).toBeNull();
 });
 
-it('names no cause while a snapshot has got over twice as far as the failed ones', () => {
+it('retries a snapshot as soon as its peer has connected again, after each failure', () => {
   const backoff = new SnapshotBackoff();
-  backoff.failed(PEER, 'cut off', 100);
-  backoff.failed(PEER, 'cut off', 10);
-  expect([101, 200, 201].map((sent) => backoff.repeatedFailure(PEER, sent))).toEqual(['cut off', 'cut off', null]);
+  for (let failures = 1; failures < 10; failures++) {
+    backoff.failed(PEER, 'cut off');
+    backoff.peerReturned(PEER);
+    expect([backoff.isWaiting(PEER), backoff.failures(PEER)]).toEqual([false, failures]);
+  }
 });

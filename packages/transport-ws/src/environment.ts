@@ -69,9 +69,12 @@ export class Environment {
   reportToPeer: (refusal: Refusal) => boolean = () => false;
   /** Set by the transport, which knows all streams. */
   duplicate: (hello: PeerHello) => DuplicateVerdict = () => 'none';
+  /** Set by the transport: the handler of the same name. */
+  maxQueueDelayMs: (peer: number, stream: 'bulk' | 'snapshot') => number = () => Number.POSITIVE_INFINITY;
   readonly configIndex: () => number | undefined;
   readonly founding: () => string | undefined;
-  readonly greeted: (hello: PeerHello) => void;
+  /** Set by the transport: a lane has opened. */
+  greeted: (hello: PeerHello) => void = ignore;
   readonly parted: (hello: PeerHello) => void;
   readonly roundTrip: (peer: number, durationMs: number) => void;
   readonly snapshotEnded: (ended: EndedSnapshot) => void;
@@ -96,7 +99,6 @@ export class Environment {
     this.admit = deps.admit;
     this.configIndex = deps.configIndex ?? (() => (deps.founding === undefined ? undefined : 0));
     this.founding = deps.founding ?? (() => undefined);
-    this.greeted = deps.onGreeted ?? ignore;
     this.parted = deps.onParted ?? ignore;
     this.roundTrip = deps.onRoundTrip ?? ignore;
     this.snapshotEnded = deps.onSnapshotEnded ?? ignore;

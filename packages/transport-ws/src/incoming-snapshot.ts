@@ -7,6 +7,7 @@ import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
 import { type Environment, ignore } from './environment.js';
 import { TransportError } from './errors.js';
+import type { PeerHello } from './identity.js';
 import { KeepAlive } from './keep-alive.js';
 import { CloseCode } from './protocol.js';
 import { decodeSnapshotMessage, encodeCredit, encodeDone, type SnapshotOutcome } from './snapshot-codec.js';
@@ -21,6 +22,8 @@ export interface IncomingSnapshotHandlers {
 
 export class IncomingSnapshot {
   readonly peer: number;
+  /** The peer's side of the handshake. */
+  readonly hello: PeerHello;
   readonly startedAt: number;
   /** Bytes of chunks received. */
   bytes = 0;
@@ -53,12 +56,13 @@ export class IncomingSnapshot {
     this.#handlers = handlers;
     this.#hash = createSnapshotHash(channel.hello.protocol);
     this.peer = channel.hello.memberId;
+    this.hello = channel.hello;
     this.startedAt = env.clock.now();
-    this.#keepAlive = new KeepAlive(env, channel.ws, channel.socket, {
+    this.#keepAlive = new KeepAlive(env, channel, {
       heard: ignore,
       isFull: () => false,
       dead: () =>
-        this.fail(new TransportError('disconnected', `${this.peer} has stopped responding on its snapshot stream`)),
+        this.fail(new TransportError('disconnected', 'the peer has stopped responding on its snapshot stream')),
     });
     this.#idleTimer = setInterval(() => this.#checkIdle(), env.options.snapshotIdleTimeoutMs);
     channel.ws.on('message', this.#onMessage);
@@ -156,8 +160,8 @@ export class IncomingSnapshot {
   readonly #onClosed = (code: number): void => {
     const gaveUp = code === CloseCode.snapshotAborted;
     const error = gaveUp
-      ? new TransportError('aborted', `${this.peer} aborted the snapshot`)
-      : new TransportError('disconnected', `the snapshot stream from ${this.peer} broke`);
+      ? new TransportError('aborted', 'the peer aborted the snapshot')
+      : new TransportError('disconnected', 'the snapshot stream broke');
     this.fail(error);
   };
 

@@ -4,6 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import type { Channel } from './channel.js';
 import type { Environment } from './environment.js';
 import { Liveness } from './liveness.js';
 import { bytesRead, bytesWritten } from './socket.js';
@@ -45,14 +46,19 @@ export class KeepAlive {
   #challenges: (() => void)[] = [];
   #challenged: (() => void)[] = [];
 
-  constructor(env: Environment, ws: WebSocket, socket: Duplex, handlers: KeepAliveHandlers) {
+  /** A snapshot begins again from zero, so its stream waits out a silence for as long as that would take. */
+  constructor(env: Environment, { ws, socket, hello }: Channel, handlers: KeepAliveHandlers) {
     this.#env = env;
     this.#ws = ws;
     this.#socket = socket;
     this.#handlers = handlers;
-    const { pingIntervalMs, pingTimeoutMs, backPressureTimeoutMs } = env.options;
+    const { pingIntervalMs, pingTimeoutMs, backPressureTimeoutMs, snapshotIdleTimeoutMs } = env.options;
     const timeoutIntervals = Math.ceil(pingTimeoutMs / pingIntervalMs);
-    this.#liveness = new Liveness(timeoutIntervals, Math.ceil(backPressureTimeoutMs / pingIntervalMs));
+    this.#liveness = new Liveness(
+      timeoutIntervals,
+      Math.ceil(backPressureTimeoutMs / pingIntervalMs),
+      hello.stream === 'snapshot' ? Math.ceil(snapshotIdleTimeoutMs / pingIntervalMs) : 0,
+    );
     this.#mostUnmeasured = timeoutIntervals < PATIENT_INTERVALS ? 1 : MEASURE_INTERVALS;
     ws.on('pong', this.#onPong);
     ws.on('ping', this.#onPing);

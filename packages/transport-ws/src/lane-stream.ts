@@ -14,6 +14,7 @@ import { countFrames, encodeBatch, frameAt, loneFrameHeader, nextFrameOffset } f
 import type { PeerHello } from './identity.js';
 import { KeepAlive } from './keep-alive.js';
 import { CloseCode } from './protocol.js';
+import { QueueLimiter } from './queue-limiter.js';
 import { isProtocolError, isSilenceError } from './socket.js';
 
 export interface LaneStreamHandlers {
@@ -46,6 +47,9 @@ export class LaneStream {
   readonly #counters: PeerCounters;
   readonly #handlers: LaneStreamHandlers;
   readonly #keepAlive: KeepAlive;
+  /** Infinity unless this is the bulk lane to a peer that catches up. */
+  readonly #maxDelayMs: () => number;
+  readonly #limiter: QueueLimiter;
   readonly #maxQueuedBytes: number;
   readonly #maxBatchBytes: number;
   /** Null if `ws` must mask the messages. Without compression it queues nothing, so both may write to the socket. */
@@ -74,6 +78,9 @@ export class LaneStream {
     this.#maxBatchBytes = env.options.maxBatchBytes;
     this.#maxQueuedBytes =
       channel.hello.stream === 'control' ? env.options.maxQueuedControlBytes : env.options.maxQueuedBulkBytes;
+    const { memberId, stream } = channel.hello;
+    this.#maxDelayMs = () => (stream === 'bulk' ? env.maxQueueDelayMs(memberId, stream) : Number.POSITIVE_INFINITY);
+    this.#limiter = new QueueLimiter({ ws: channel.ws, now: () => env.clock.now(), maxDelayMs: this.#maxDelayMs });
     const isClient = channel.hello.dialledBy === 'us';
     this.#allocateMessage =
       isClient && env.options.maskFrames ? null : (bytes) => allocateBinaryMessage(bytes, isClient);
@@ -82,7 +89,7 @@ export class LaneStream {
     // `ws` does not pass on errors of the network.
     this.#socket.on('error', this.#onError);
     this.#ws.on('close', this.#onGone);
-    this.#keepAlive = new KeepAlive(env, channel.ws, channel.socket, {
+    this.#keepAlive = new KeepAlive(env, channel, {
       heard: () => handlers.heard(),
       isFull: () => this.#stillFull(),
       dead: (cause) => this.close(cause, CloseCode.done, cause),
@@ -96,7 +103,7 @@ export class LaneStream {
 
   /** Bytes that `send` accepted and that have not reached the kernel yet. */
   get waitingBytes(): number {
-    return this.#queuedBytes + this.#ws.bufferedAmount;
+    return this.#queuedBytes + this.#limiter.waitingBytes + this.#ws.bufferedAmount;
   }
 
   /** Calls back when a ping that is sent after this call is answered. */
@@ -105,7 +112,7 @@ export class LaneStream {
   }
 
   send(frame: OutgoingFrame): SendResult {
-    const waiting = this.#queuedBytes + this.#ws.bufferedAmount;
+    const waiting = this.waitingBytes;
     // An idle lane accepts any frame of legal size, so that a small limit cannot block a large entry for ever.
     if (waiting > 0 && waiting + frame.length > this.#maxQueuedBytes) {
       this.#full = true;
@@ -127,11 +134,12 @@ export class LaneStream {
     }
     this.#counters.framesOut += frames.length;
     this.#counters.bytesOut += this.#queuedBytes;
+    const isLimited = this.#limiter.waitingBytes > 0 || this.#maxDelayMs() !== Number.POSITIVE_INFINITY;
     for (let from = 0; from < frames.length; this.#counters.messagesOut += 1) {
       const frame = frames[from] as OutgoingFrame;
-      if (ArrayBuffer.isView(frame)) from = this.#writeBatch(frames, from);
+      if (ArrayBuffer.isView(frame)) from = this.#writeBatch(frames, from, isLimited);
       else {
-        this.#writeParts(frame);
+        this.#writeParts(frame, isLimited);
         from += 1;
       }
     }
@@ -140,7 +148,7 @@ export class LaneStream {
   }
 
   /** Writes the whole frames from `from` on that fit into one message; returns the position after them. */
-  #writeBatch(queue: readonly OutgoingFrame[], from: number): number {
+  #writeBatch(queue: readonly OutgoingFrame[], from: number, isLimited: boolean): number {
     // The cast is sound: the batch ends before the next frame in parts.
     const frames = queue as readonly Uint8Array[];
     let bytes = (frames[from] as Uint8Array).length;
@@ -150,14 +158,15 @@ export class LaneStream {
       if (!ArrayBuffer.isView(next) || bytes + next.length + 4 * (to - from + 1) >= this.#maxBatchBytes) break;
       bytes += next.length;
     }
-    if (this.#allocateMessage === null) this.#ws.send(encodeBatch(frames, from, to, bytes), BINARY);
+    if (isLimited) this.#limiter.send(encodeBatch(frames, from, to, bytes));
+    else if (this.#allocateMessage === null) this.#ws.send(encodeBatch(frames, from, to, bytes), BINARY);
     else this.#socket.write(encodeBatch(frames, from, to, bytes, this.#allocateMessage));
     return to;
   }
 
-  #writeParts({ parts, length }: FrameParts): void {
-    if (this.#allocateMessage === null) {
-      this.#writeBatch([Buffer.concat(parts)], 0);
+  #writeParts({ parts, length }: FrameParts, isLimited: boolean): void {
+    if (isLimited || this.#allocateMessage === null) {
+      this.#writeBatch([Buffer.concat(parts)], 0, isLimited);
       return;
     }
     this.#socket.cork();

@@ -9,6 +9,8 @@ export type LivenessVerdict = 'alive' | 'ping-timeout' | 'back-pressure';
 export class Liveness {
   readonly #quietTicksAllowed: number;
   readonly #fullTicksAllowed: number;
+  readonly #patienceTicks: number;
+  #ticks = 0;
   /** Ticks since a byte was received, or since a congested socket sent one. */
   #quietTicks = 0;
   /** Ticks for which the queue has been full without a break. */
@@ -17,7 +19,9 @@ export class Liveness {
   #wasCongested = false;
   #rttMs: number | null = null;
 
-  constructor(pingTimeoutTicks: number, backPressureTicks: number) {
+  /** With `patienceTicks`, a stream may be silent for as long as it has worked, up to that many ticks. */
+  constructor(pingTimeoutTicks: number, backPressureTicks: number, patienceTicks = 0) {
+    this.#patienceTicks = patienceTicks;
     this.#quietTicksAllowed = pingTimeoutTicks;
     this.#fullTicksAllowed = backPressureTicks;
   }
@@ -49,6 +53,8 @@ export class Liveness {
     this.#fullTicks = full ? this.#fullTicks + 1 : 0;
     if (this.#fullTicks > this.#fullTicksAllowed) return 'back-pressure';
     this.#quietTicks += 1;
-    return this.#quietTicks > this.#quietTicksAllowed ? 'ping-timeout' : 'alive';
+    this.#ticks += 1;
+    const patience = Math.min(this.#patienceTicks, this.#ticks - this.#quietTicks);
+    return this.#quietTicks > Math.max(this.#quietTicksAllowed, patience) ? 'ping-timeout' : 'alive';
   }
 }

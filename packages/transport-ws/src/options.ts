@@ -73,7 +73,10 @@ export interface WsTransportOptions {
   readonly snapshotBytesPerSecond?: number;
   /** The most incoming snapshots at a time; further ones are refused as busy. */
   readonly maxIncomingSnapshots?: number;
-  /** An incoming snapshot fails if no data arrives for this long although the flow-control window is open. */
+  /**
+   * An incoming snapshot fails if no data arrives for this long although the flow-control window is open. It is also the
+   * longest outage that a snapshot survives.
+   */
   readonly snapshotIdleTimeoutMs?: number;
   /** How long `stop` waits for closing handshakes before it cuts the remaining connections. */
   readonly stopTimeoutMs?: number;

@@ -8,8 +8,10 @@ import type { PeerCounters } from './counters.js';
 import { DialAttempt, WrongSecret } from './dial-attempt.js';
 import { type Environment, ignore } from './environment.js';
 import { TransportError } from './errors.js';
+import type { PeerHello } from './identity.js';
 import { KeepAlive } from './keep-alive.js';
 import { CloseCode } from './protocol.js';
+import { QueueLimiter } from './queue-limiter.js';
 import {
   decodeSnapshotMessage,
   emptyChunk,
@@ -33,7 +35,9 @@ const OUTCOME_CODE = {
 export class OutgoingSnapshot {
   readonly peer: number;
   readonly startedAt: number;
-  /** Bytes of chunks passed to the socket. */
+  /** The peer's side of the handshake; null during the dial. */
+  hello: PeerHello | null = null;
+  /** Bytes of chunks that are sent, or are being sent. */
   bytes = 0;
   readonly #env: Environment;
   readonly #counters: PeerCounters;
@@ -73,7 +77,7 @@ export class OutgoingSnapshot {
     signal: AbortSignal,
   ): Promise<void> {
     const onAbort = (): void => {
-      this.fail(new TransportError('aborted', `snapshot to ${this.peer} aborted`, { cause: signal.reason }));
+      this.fail(new TransportError('aborted', 'the snapshot was aborted', { cause: signal.reason }));
     };
     if (signal.aborted) onAbort();
     signal.addEventListener('abort', onAbort);
@@ -102,15 +106,15 @@ export class OutgoingSnapshot {
             const { reason, by } = result.refusal;
             const refuser = by === 'peer' ? 'the peer' : 'this side';
             reject(
-              new TransportError('refused', `snapshot to ${this.peer} was refused by ${refuser}: ${reason}`, {
+              new TransportError('refused', `the snapshot was refused by ${refuser}: ${reason}`, {
                 refusal: reason,
               }),
             );
           } else if (result.error instanceof WrongSecret) {
-            const message = `snapshot to ${this.peer} was refused: ${result.error.message}`;
+            const message = `the snapshot was refused: ${result.error.message}`;
             reject(new TransportError('refused', message, { refusal: 'wrong-secret' }));
           } else {
-            reject(new TransportError('unreachable', `no url of ${this.peer} answers`, { cause: result.error }));
+            reject(new TransportError('unreachable', 'no URL of the peer answers', { cause: result.error }));
           }
         });
       });
@@ -121,13 +125,14 @@ export class OutgoingSnapshot {
   }
 
   async #transfer(channel: Channel, header: Uint8Array, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { ws, socket } = channel;
+    const { ws } = channel;
+    this.hello = channel.hello;
     const onClosed = (): void => this.fail(new TransportError('disconnected', 'the snapshot stream broke'));
-    const keepAlive = new KeepAlive(this.#env, ws, socket, {
+    const keepAlive = new KeepAlive(this.#env, channel, {
       heard: ignore,
       isFull: () => false,
       dead: () =>
-        this.fail(new TransportError('disconnected', `${this.peer} has stopped responding on its snapshot stream`)),
+        this.fail(new TransportError('disconnected', 'the peer has stopped responding on its snapshot stream')),
     });
     ws.on('close', onClosed);
     ws.on('message', (data: RawData, isBinary: boolean) => {
@@ -141,8 +146,13 @@ export class OutgoingSnapshot {
       ws.send(encodeSnapshotHeader(header));
       const hash = createSnapshotHash(channel.hello.protocol);
       hash.update(header);
-      await this.#sendChunks(channel, chunks, hash);
-      ws.send(encodeSnapshotEnd(this.bytes, hash.digest()));
+      const limiter = new QueueLimiter({
+        ws,
+        now: () => this.#env.clock.now(),
+        maxDelayMs: () => this.#env.maxQueueDelayMs(this.peer, 'snapshot'),
+      });
+      await this.#sendChunks(limiter, chunks, hash);
+      limiter.send(encodeSnapshotEnd(this.bytes, hash.digest()));
       const outcome = await this.#answer();
       if (outcome.kind !== 'staged') {
         throw new TransportError(OUTCOME_CODE[outcome.kind], `the peer did not stage the snapshot: ${outcome.text}`);
@@ -157,7 +167,7 @@ export class OutgoingSnapshot {
     }
   }
 
-  async #sendChunks(channel: Channel, chunks: AsyncIterable<Uint8Array>, hash: SnapshotHash): Promise<void> {
+  async #sendChunks(limiter: QueueLimiter, chunks: AsyncIterable<Uint8Array>, hash: SnapshotHash): Promise<void> {
     const chunkBytes = this.#env.options.snapshotChunkBytes;
     const source = chunks[Symbol.asyncIterator]();
     let message = this.#message(chunkBytes);
@@ -178,13 +188,13 @@ export class OutgoingSnapshot {
           used += part.length;
           taken += part.length;
           if (used === chunkBytes) {
-            await this.#sendChunk(channel, message, chunkBytes);
+            await this.#sendChunk(limiter, message, chunkBytes);
             message = this.#message(chunkBytes);
             used = 0;
           }
         }
       }
-      if (used > 0) await this.#sendChunk(channel, message, used);
+      if (used > 0) await this.#sendChunk(limiter, message, used);
     } finally {
       // Not awaited: a source that hangs in next() would hang in return() too.
       if (!exhausted) source.return?.().then(ignore, ignore);
@@ -195,7 +205,7 @@ export class OutgoingSnapshot {
     return this.#written.pop() ?? emptyChunk(chunkBytes);
   }
 
-  async #sendChunk(channel: Channel, message: Buffer, bytes: number): Promise<void> {
+  async #sendChunk(limiter: QueueLimiter, message: Buffer, bytes: number): Promise<void> {
     while (this.bytes >= this.#limit && this.#outcome === null)
       await this.#wait<void>((resolve) => this.#wakeBy(resolve));
     for (let waitMs = this.#bucket.waitMs(this.#env.clock.now()); waitMs > 0; ) {
@@ -206,7 +216,13 @@ export class OutgoingSnapshot {
     this.#bucket.take(bytes);
     this.bytes += bytes;
     this.#counters.snapshotBytesOut += bytes;
-    channel.ws.send(message.subarray(0, 1 + bytes), () => this.#written.push(message));
+    limiter.send(
+      message.subarray(0, 1 + bytes),
+      () => this.#wake(),
+      () => this.#written.push(message),
+    );
+    while (limiter.waitingBytes > 0 && this.#outcome === null)
+      await this.#wait<void>((resolve) => this.#wakeBy(resolve));
   }
 
   async #answer(): Promise<{ readonly kind: SnapshotOutcome; readonly text: string }> {
@@ -218,14 +234,14 @@ export class OutgoingSnapshot {
     const message = isBinary ? decodeSnapshotMessage(data) : null;
     if (message?.kind === 'credit') this.#limit = Math.max(this.#limit, message.limit);
     else if (message?.kind === 'done') this.#outcome = { kind: message.outcome, text: message.text };
-    else this.fail(new TransportError('protocol-error', `${this.peer} sent garbage on its snapshot stream`));
+    else this.fail(new TransportError('protocol-error', 'the peer sent garbage on its snapshot stream'));
     this.#wake();
   }
 
   #pull(source: AsyncIterator<Uint8Array>): Promise<IteratorResult<Uint8Array>> {
     return this.#wait((resolve, reject) => {
       source.next().then(resolve, (cause: unknown) => {
-        reject(new TransportError('source-failed', `reading the snapshot for ${this.peer} failed`, { cause }));
+        reject(new TransportError('source-failed', 'reading the snapshot failed', { cause }));
       });
     });
   }

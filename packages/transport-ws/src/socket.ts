@@ -13,8 +13,8 @@ import type { CloseCode } from './protocol.js';
 
 /** How long `ws` waits for the other side's part of a closing handshake. */
 const CLOSE_TIMEOUT_MS = 1_000;
-/** This package never fragments messages, but a proxy between peers may. */
-const MAX_FRAGMENTS = 64;
+/** The most pieces of a message. `QueueLimiter` fragments messages, and a proxy between peers may. */
+export const MAX_FRAGMENTS = 64;
 /** The least average size of the pieces of a message. */
 const MIN_CHUNK_BYTES = 128;
 

@@ -84,6 +84,10 @@ export class WsTransport implements Transport {
       return peer !== undefined;
     };
     this.#env.duplicate = (hello) => this.#peers.get(hello.memberId)?.duplicate(hello) ?? 'none';
+    this.#env.greeted = (hello) => {
+      deps.onGreeted?.(hello);
+      this.#failSnapshotsBefore(hello);
+    };
     this.#bucket = new TokenBucket(this.#env.options.snapshotBytesPerSecond, this.#env.clock.now());
     this.#acceptor = new HandshakeAcceptor(this.#env, {
       claim: (hello, answer) => this.#claim(hello, answer),
@@ -104,6 +108,7 @@ export class WsTransport implements Transport {
     if (this.#state !== 'new') throw new TransportError('stopped', `start of a transport that is ${this.#state}`);
     this.#state = 'running';
     this.#handlers = handlers;
+    this.#env.maxQueueDelayMs = (peer, stream) => handlers.maxQueueDelayMs?.(peer, stream) ?? Number.POSITIVE_INFINITY;
     this.#acceptor.open();
     this.setPeers(this.#early);
   }
@@ -281,6 +286,14 @@ export class WsTransport implements Transport {
     const removed = new TransportError('unknown-peer', `${peer.id} is not a peer any more`);
     for (const snapshot of [...this.#outgoing, ...this.#incoming])
       if (snapshot.peer === peer.id) snapshot.fail(removed);
+  }
+
+  /** A peer that has restarted will never answer on the streams of its former process. */
+  #failSnapshotsBefore({ memberId, bootCount }: PeerHello): void {
+    for (const snapshot of [...this.#outgoing, ...this.#incoming]) {
+      if (snapshot.hello?.memberId === memberId && snapshot.hello.bootCount < bootCount)
+        snapshot.fail(new TransportError('disconnected', 'the peer has restarted'));
+    }
   }
 
   #claim(hello: PeerHello, answer: HandshakeResponder): Rejection | null {

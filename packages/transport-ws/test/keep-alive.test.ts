@@ -30,7 +30,7 @@ function setup(pingTimeoutMs: number) {
   const options = { pingIntervalMs: 1000, pingTimeoutMs, backPressureTimeoutMs: 5000 };
   const handlers = { heard: () => undefined, isFull: () => false, dead: (cause: string) => sent.push(cause) };
   const env = { options, pings, clock: { now: () => 0 } };
-  const keepAlive = new KeepAlive(env as never, ws as never, socket as never, handlers);
+  const keepAlive = new KeepAlive(env as never, { ws, socket, hello: { stream: 'control' } } as never, handlers);
   return {
     keepAlive,
     answer: () => {

@@ -5,3 +5,8 @@ export interface Logger {
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
   error(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
+
+/** A member id in a message, as etcd and its tools print it. */
+export function hexId(id: number): string {
+  return id.toString(16);
+}

@@ -112,7 +112,7 @@ export interface RaftNodeOptions {
   readonly learnerSource?: 'leader' | 'voter';
   /**
    * Snapshots sent to learners at a time, out of `maxSnapshotStreams`; other learners wait, so that one of them is
-   * ready soon. Default 1.
+   * ready soon. Default 1. A learner that `prioritizeLearners` names waits for neither limit.
    */
   readonly maxLearnerSnapshots?: number;
   /**

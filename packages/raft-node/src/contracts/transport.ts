@@ -38,6 +38,11 @@ export interface TransportHandlers {
   onDisconnected(peer: number, lane: Lane, cause: DisconnectCause): void;
   /** The peer closed all lanes and a new connection failed: its process is gone. */
   onPeerDead(peer: number): void;
+  /**
+   * The longest time that data for this peer should make other traffic wait in the network, in milliseconds. It is finite
+   * for snapshots and for a peer that catches up. A transport that ignores it may cause elections on narrow links.
+   */
+  maxQueueDelayMs?(peer: number, stream: 'bulk' | 'snapshot'): number;
   /** This member cannot take part, for example since its peers refuse it for good. The node fails with this cause. */
   onFatal?(error: Error): void;
 }

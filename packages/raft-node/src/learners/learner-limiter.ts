@@ -21,6 +21,8 @@ export interface LearnerLimiterDeps {
   readonly learners: () => readonly number[];
   /** A snapshot is on its way to a learner. */
   readonly isSending: () => boolean;
+  /** The part of the rate that this learner may use. */
+  readonly shareOf: (id: number) => number;
   readonly isLive: (id: number) => boolean;
   /** Milliseconds, monotonic. */
   readonly now: () => number;
@@ -41,6 +43,8 @@ const LOG_SHARE = 1 / 4;
 const ARRIVING = 2;
 /** Bytes of entries that are sent in one turn: between two parts, the leader's own commits continue. */
 const PIECE_BYTES = 32 * 1024;
+/** The bytes a second below which no share falls. A slower snapshot would look stalled to its receiver. */
+const MIN_SHARE_RATE = 64 * 1024;
 /** Shorter waits would need more timers than they are worth. */
 const LEAST_WAIT_MS = 5;
 
@@ -85,6 +89,13 @@ export class LearnerLimiter {
     this.#paidAt = Math.max(this.#paidAt, now - this.limits.heartbeatIntervalMs) + (bytes * 1000) / this.#rate;
     const waitMs = this.#paidAt - now;
     return waitMs < LEAST_WAIT_MS ? 0 : waitMs;
+  }
+
+  /** Like `spend`, for the snapshot of one learner, which may have only a share of the rate. */
+  spendOn(learner: number, bytes: number): number {
+    const share = this.deps.shareOf(learner);
+    const waitMs = this.spend(bytes);
+    return share === 1 ? waitMs : Math.max(waitMs, (bytes * 1000) / Math.max(MIN_SHARE_RATE, this.#rate * share));
   }
 
   /** An append of this leader is about to be sent. */
@@ -158,12 +169,12 @@ export class LearnerLimiter {
    * `most`; nothing if that is less than `least`.
    */
   #allow(least: number, most: number, share: number): void {
-    const { learners, now, raw } = this.deps;
+    const { learners, now, raw, shareOf } = this.deps;
     const { heartbeatIntervalMs } = this.limits;
     const forMs = Math.max(heartbeatIntervalMs * share, Math.min(now() - this.#paidAt, heartbeatIntervalMs));
     const bytes = forMs <= 0 ? 0 : Math.ceil((forMs * this.#rate) / 1000);
     if (bytes < least) return;
-    for (const id of learners()) raw.allowCatchUp(id, Math.min(bytes, most));
+    for (const id of learners()) raw.allowCatchUp(id, Math.ceil(Math.min(bytes, most) * shareOf(id)));
   }
 
   #bounded(rate: number): number {

@@ -75,6 +75,11 @@ export class LogCompaction {
     if (this.#entries >= flushEntries * this.#share || this.#bytes >= flushBytes * this.#share) this.#startIfDue();
   }
 
+  /** See `LogSizes.bytesAfter`. */
+  bytesAfter(index: number, applied: number): number {
+    return this.#sizes.bytesAfter(index, applied);
+  }
+
   tick(): void {
     if (this.#entries === 0) return;
     if (++this.#ticks >= this.limits.flushTicks * this.#share) this.#startIfDue();

@@ -45,6 +45,16 @@ export class LogSizes {
     return this.#totalBytes - (this.#marks[0]?.totalBytes ?? this.#totalBytes);
   }
 
+  /** An estimate of the size of the entries after `index`, up to `applied`. Between two marks, all count as equal. */
+  bytesAfter(index: number, applied: number): number {
+    if (index >= applied) return 0;
+    const end = { index: applied, totalBytes: this.#totalBytes };
+    const before = this.#marks.findLast((mark) => mark.index <= index);
+    const after = this.#marks.find((mark) => mark.index > index) ?? end;
+    const share = before === undefined ? 0 : (after.index - index) / (after.index - before.index);
+    return Math.round(end.totalBytes - after.totalBytes + share * (after.totalBytes - (before?.totalBytes ?? 0)));
+  }
+
   /** The last mark that so many bytes follow; 0 if there is none. */
   indexBehind(bytes: number): number {
     return this.#marks.findLast(({ totalBytes }) => this.#totalBytes - totalBytes >= bytes)?.index ?? 0;

@@ -2,10 +2,11 @@
  * Creates the components of a member's decision logic, and connects them. Nothing is decided here.
  */
 
-import { type ConfChange, type ConfState, type Entry, type Message, RawNode } from '@understudy/raft-core';
+import { type ConfChange, type ConfState, type Entry, isMember, type Message, RawNode } from '@understudy/raft-core';
 import { type ResolvedOptions, toTicks } from '../contracts/options.js';
 import type { RaftLog } from '../contracts/raft-log.js';
 import type { StateMachine } from '../contracts/state-machine.js';
+import { CopyPriorities } from '../learners/copy-priorities.js';
 import { LearnerLimiter } from '../learners/learner-limiter.js';
 import { Applier } from '../log/applier.js';
 import { CoreLogReader } from '../log/core-log-reader.js';
@@ -73,11 +74,14 @@ export interface NodeComponents<Result, Local> {
   readonly sender: SnapshotSender;
   readonly receiver: SnapshotReceiver;
   readonly recovery: RecoveryTracker;
+  readonly priorities: CopyPriorities;
   readonly learners: LearnerLimiter;
   readonly delegation: SnapshotDelegation;
   readonly delegatedSender: DelegatedSender;
 }
 
+/** The longest outage of a source that its snapshot survives. */
+const MAX_OUTAGE_MS = 60_000;
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
 export function createComponents<Result, Local>(
@@ -98,7 +102,8 @@ export function createComponents<Result, Local>(
       self,
       stateMachine,
       firstIndex: () => log.firstIndex(),
-      spendOnLearner: (bytes) => learners.spend(bytes),
+      spendOnLearner: (bytes, to) => learners.spendOn(to, bytes),
+      isUrgent: (id) => priorities.isUrgent(id),
       delegate: options.learnerSource === 'voter' ? (...request) => delegation.ask(...request) : null,
       confState: () => applier.confState,
       stream: (to, header, snapshot, done, pace) => effects.streamSnapshot(to, header, snapshot, done, pace),
@@ -209,16 +214,23 @@ export function createComponents<Result, Local>(
     },
     { ...options, flushTicks: toTicks(options, options.flushIntervalMs), flushPhase: flushPhaseOf(self) },
   );
+  const electionTicks = toTicks(options, options.electionTimeoutMs);
+  const priorities: CopyPriorities = new CopyPriorities(
+    { raw, learners: () => applier.confState.learners, isLive: (id) => traffic.isLive(id) },
+    { ...options, electionTicks },
+  );
   const delegation: SnapshotDelegation = new SnapshotDelegation(
     {
       self,
       raw,
       run,
       isLive: (id) => traffic.isLive(id),
+      isMember: (id) => isMember(applier.confState, id),
       rate: () => learners.rate,
+      shareOf: (id) => priorities.shareOf(id),
       send: (to, message) => traffic.sendDelegation(to, message),
     },
-    2 * toTicks(options, options.electionTimeoutMs),
+    { silenceTicks: 2 * electionTicks, outageTicks: toTicks(options, MAX_OUTAGE_MS) },
   );
   const delegatedSender = new DelegatedSender({
     self,
@@ -236,6 +248,7 @@ export function createComponents<Result, Local>(
       raw,
       learners: () => applier.confState.learners,
       isSending: () => sender.feedsLearners,
+      shareOf: (id) => priorities.shareOf(id),
       isLive: (id) => traffic.isLive(id),
       now: deps.now,
     },
@@ -267,6 +280,7 @@ export function createComponents<Result, Local>(
     sender,
     receiver,
     recovery,
+    priorities,
     learners,
     delegation,
     delegatedSender,

@@ -110,6 +110,16 @@ export class NodeCore<Result, Local> {
     return this.#components.proposals.count;
   }
 
+  /** See `RaftNode.prioritizeLearners`. */
+  prioritizeLearners(ids: readonly number[]): void {
+    this.#components.priorities.urgent = [...ids];
+  }
+
+  /** See `TransportHandlers.maxQueueDelayMs`. */
+  maxQueueDelayMs(peer: number, stream: 'bulk' | 'snapshot'): number {
+    return this.#components.priorities.maxQueueDelayMs(peer, stream);
+  }
+
   /** See `RaftNode.scanUnapplied`. */
   scanUnapplied(afterIndex: number, visit: (data: Uint8Array, index: number) => void): boolean {
     if (this.#halted) return false;
@@ -201,6 +211,7 @@ export class NodeCore<Result, Local> {
     this.#input(() => {
       const {
         learners,
+        priorities,
         proposals,
         raw,
         reads,
@@ -230,6 +241,7 @@ export class NodeCore<Result, Local> {
       this.#eviction.tick(this.applied);
       sender.tick();
       recovery.tick();
+      priorities.tick();
       learners.tick();
       delegation.tick();
       delegatedSender.tick();
@@ -254,8 +266,10 @@ export class NodeCore<Result, Local> {
   }
 
   peerConnected(peer: number, lane: Lane): void {
-    if (lane === 'control') this.#quorum.connected(peer);
-    else this.#components.proposals.lineRenewed(peer);
+    if (lane === 'control') {
+      this.#quorum.connected(peer);
+      this.#components.sender.peerReturned(peer);
+    } else this.#components.proposals.lineRenewed(peer);
     this.#input(() => this.#components.raw.reportConnected(peer));
   }
 
@@ -275,11 +289,19 @@ export class NodeCore<Result, Local> {
   /** The peer's process is gone. */
   peerDead(peer: number): void {
     this.#leaderSilence?.forget(peer);
-    this.#input(() => this.#components.raw.reportDisconnected(peer));
+    this.#input(() => {
+      this.#components.raw.reportDisconnected(peer);
+      this.#components.delegation.sourceDead(peer);
+    });
   }
 
   transportFailed(cause: Error): void {
     this.#fail(`member ${this.#options.id} cannot take part`, cause);
+  }
+
+  /** Whether the offer should replace a snapshot that is being staged. */
+  wantsSnapshot(from: number, header: Uint8Array): boolean {
+    return this.#components.receiver.wants(from, header);
   }
 
   /** Throws a RaftNodeError to refuse it; else stage it, then call `snapshotStaged` or `stagingFailed`. */

@@ -10,12 +10,13 @@ import { RaftNodeError } from '../contracts/errors.js';
 import type { Logger } from '../contracts/logger.js';
 import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from '../contracts/options.js';
 import type { RaftLog } from '../contracts/raft-log.js';
-import type { StateMachine } from '../contracts/state-machine.js';
+import type { StagedSnapshot, StateMachine } from '../contracts/state-machine.js';
 import type { PeerAddress, Transport } from '../contracts/transport.js';
 import { GuardedStateMachine } from '../log/guarded-state-machine.js';
 import type { CallHandler } from '../requests/peer-calls.js';
 import { checkBytes, checkChange, checkCount, checkTimeout } from '../requests/request-arguments.js';
 import type { Waiter } from '../requests/timer-wheel.js';
+import { Staging } from '../snapshots/staging.js';
 import { paced } from '../snapshots/throttled-chunks.js';
 import { sendFrame } from '../wire/outbox.js';
 import { NodeCore } from './node-core.js';
@@ -98,6 +99,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   /** Ends the handover of a stopping leader; null before it begins. */
   #handover: AbortController | null = null;
   #hadLeader = false;
+  #staging: Staging<StagedSnapshot> | null = null;
   /** The last `leader-change` named this member. */
   #announcedLeading = false;
   #stopped: Promise<void> | null = null;
@@ -191,6 +193,14 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   reportFault(fault: number): void {
     checkCount('fault', fault);
     this.#core.fault = fault;
+  }
+
+  /**
+   * Names the learners that are needed as voters, until the next call or the end of this leadership. Their snapshots
+   * count against no limit on streams, and other learners get a tenth of the rate while these catch up.
+   */
+  prioritizeLearners(ids: readonly number[]): void {
+    this.#core.prioritizeLearners(ids);
   }
 
   /** Resolves with what `apply` returned for these bytes, on this member. Works on every member, while there is a leader. */
@@ -333,6 +343,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
         if (this.#handover !== null && this.#isCutOff()) this.#handover.abort();
       },
       onPeerDead: (peer) => core.peerDead(peer),
+      maxQueueDelayMs: (peer, stream) => core.maxQueueDelayMs(peer, stream),
       onFatal: (error) => core.transportFailed(error),
     });
     this.#ticker.start();
@@ -417,14 +428,25 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   }
 
   async #receiveSnapshot(from: number, header: Uint8Array, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    // The leader makes a new offer only after it has given up the former one, whose stream may never end by itself.
+    while (this.#staging !== null && this.#core.wantsSnapshot(from, header)) {
+      this.#staging.abandon();
+      await this.#staging.result.catch(() => undefined);
+    }
     const message = this.#core.snapshotOffered(from, header);
     const snapshot = message.snapshot as SnapshotMeta;
     const meta = { index: snapshot.index, term: snapshot.term, confState: snapshot.confState };
-    const staged = await this.#deps.stateMachine.stageSnapshot(meta, chunks).catch((error: unknown) => {
+    let staged: StagedSnapshot;
+    try {
+      this.#staging = new Staging(chunks, (source) => this.#deps.stateMachine.stageSnapshot(meta, source));
+      staged = await this.#staging.result;
+    } catch (error) {
       this.#core.stagingFailed();
       this.#deps.logger?.warn('receiving a snapshot', { from, error: asError(error) });
       throw error;
-    });
+    } finally {
+      this.#staging = null;
+    }
     if (this.#core.snapshotStaged(message, staged)) return;
     throw new RaftNodeError('snapshot-refused', `snapshot at ${meta.index} is not needed any more`);
   }

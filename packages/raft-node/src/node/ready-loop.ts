@@ -144,7 +144,8 @@ export class ReadyLoop<Result, Local> {
 
   #route(message: Message): void {
     const { to } = message;
-    const { applier, faults, learners, raw, receiver, sender, traffic, unapplied, wheel, writer } = this.components;
+    const { applier, faults, learners, priorities, raw, receiver, sender, traffic, unapplied, wheel, writer } =
+      this.components;
     if (to === LOCAL_APPEND_THREAD) {
       if (message.snapshot !== null) receiver.taken();
       if (raw.state === StateType.Leader) unapplied.add(message.entries);
@@ -153,8 +154,10 @@ export class ReadyLoop<Result, Local> {
     else if (to === this.options.id) this.#due.push(message);
     else if (message.type === MessageType.Snap) sender.send(message);
     else {
-      if (message.type === MessageType.App) learners.onAppend(message);
-      else if (message.type === MessageType.HeartbeatResp) faults.stamp(message);
+      if (message.type === MessageType.App) {
+        priorities.trimProbe(message);
+        learners.onAppend(message);
+      } else if (message.type === MessageType.HeartbeatResp) faults.stamp(message);
       traffic.outbox.add(message);
     }
   }

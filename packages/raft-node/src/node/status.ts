@@ -23,10 +23,16 @@ export interface PeerProgress {
   readonly pendingSnapshot: number;
   /** Progress of that snapshot; null if none is being sent. */
   readonly snapshot: SnapshotProgress | null;
-  /** Why its last snapshot failed, if several in a row have failed, until one succeeds or gets twice as far; else null. */
+  /** Why its last snapshot failed, if several in a row have failed and none is under way; else null. */
   readonly snapshotFailure?: string | null;
+  /** How many of its snapshots have failed since the last one succeeded. */
+  readonly failedSnapshots?: number;
+  /** The member whose snapshot must end before this one's begins; 0 for none. */
+  readonly waitsForId?: number;
   /** Entries behind this member's last index. */
   readonly lag: number;
+  /** An estimate of the size of the applied entries that it lacks. */
+  readonly lagBytes?: number;
   /**
    * Milliseconds since it last answered an append or a heartbeat, in whole intervals; null if it never did. 0 for this
    * member.
@@ -113,7 +119,10 @@ export interface RaftNodeStatus extends NodeCoreStatus {
 }
 
 interface StatusComponents
-  extends Pick<NodeComponents<unknown, unknown>, 'faults' | 'raw' | 'reads' | 'receiver' | 'sender' | 'traffic'> {
+  extends Pick<
+    NodeComponents<unknown, unknown>,
+    'compaction' | 'faults' | 'raw' | 'reads' | 'receiver' | 'sender' | 'traffic'
+  > {
   readonly applier: { readonly applied: number; readonly confState: ConfState; readonly confIndex: number };
   readonly proposals: { readonly count: number; readonly bytes: number };
 }
@@ -164,7 +173,7 @@ function recoveryStatus({ recovery }: Status, { recovering }: RaftLog): Recovery
 function peerProgress(
   progress: ProgressStatus,
   status: Status,
-  { faults, sender, traffic }: StatusComponents,
+  { applier, compaction, faults, sender, traffic }: StatusComponents,
   intervalMs: number,
 ): PeerProgress {
   const { id, match, next, state, isLearner, pendingSnapshot, recovering, session } = progress;
@@ -180,7 +189,10 @@ function peerProgress(
     pendingSnapshot,
     snapshot: sender.progress(id),
     snapshotFailure: state === 'replicate' ? null : sender.repeatedFailure(id),
+    failedSnapshots: sender.failures(id),
+    waitsForId: state === 'probe' ? sender.waitsFor(id) : 0,
     lag: status.lastIndex - match,
+    lagBytes: compaction.bytesAfter(match, applier.applied),
     answeredMs: inMs(traffic.unanswered(id)),
     session,
     recovering,

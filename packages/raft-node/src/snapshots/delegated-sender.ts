@@ -4,6 +4,7 @@
  * ends when that leadership ends.
  */
 import { type ConfState, isMember, Message, MessageType, type RawNode } from '@understudy/raft-core';
+import { hexId } from '../contracts/logger.js';
 import type { StateMachine, StateSnapshot } from '../contracts/state-machine.js';
 import { type DelegationRequest, encodeStatus } from '../wire/delegation-messages.js';
 import { writeSnapshotHeader } from '../wire/frame.js';
@@ -62,12 +63,12 @@ export class DelegatedSender {
     if (feed !== null && feed.leader === leader && feed.ask.id === id) this.deps.pace(bytesPerSecond);
   }
 
-  /** Reports the progress; ends when the leadership that requested the snapshot ends. */
+  /** Reports the progress; ends when another term begins. A source that is cut off knows no leader, and continues. */
   tick(): void {
     const feed = this.#feed;
     if (feed === null) return;
     const { raw } = this.deps;
-    if (raw.lead === feed.leader && raw.term === feed.ask.term) this.#report(feed, 'sending', '');
+    if (raw.term === feed.ask.term) this.#report(feed, 'sending', '');
     else this.abort();
   }
 
@@ -83,11 +84,11 @@ export class DelegatedSender {
   #refusal(leader: number, { index, learner, term }: DelegationRequest): string | null {
     const { applied, confState, raw } = this.deps;
     const { lead, recovery, stateLost } = raw.status();
-    if (lead !== leader || raw.term !== term) return `its leader is ${lead} of term ${raw.term}`;
+    if (lead !== leader || raw.term !== term) return `its leader is ${hexId(lead)} of term ${raw.term}`;
     if (recovery !== null || stateLost) return 'it recovers';
     if (applied() < index) return `it has applied ${applied()}, not ${index}`;
-    if (!isMember(confState(), learner)) return `${learner} is not in the configuration of the source`;
-    return this.#feed === null ? null : `it is sending one to member ${this.#feed.ask.learner}`;
+    if (!isMember(confState(), learner)) return `member ${hexId(learner)} is not in the configuration of the source`;
+    return this.#feed === null ? null : `it is sending one to member ${hexId(this.#feed.ask.learner)}`;
   }
 
   #stream(feed: Feed, snapshot: StateSnapshot): void {

@@ -7,8 +7,6 @@ interface Streak {
   untilTick: number;
   skippedWait: boolean;
   cause: string;
-  /** The most bytes that one of the failed snapshots had sent. */
-  furthestBytes: number;
 }
 
 export class SnapshotBackoff {
@@ -23,19 +21,20 @@ export class SnapshotBackoff {
     return this.#tick < (this.#peers.get(peer)?.untilTick ?? 0);
   }
 
-  /**
-   * The cause of the last failure, if there were several in a row. A single one is normal when a peer restarts. Null once
-   * the running snapshot has sent over twice as much as they did: less may only be a difference in what buffers took.
-   */
-  repeatedFailure(peer: number, sentBytes: number): string | null {
+  /** How many snapshots to this peer have failed since the last one succeeded. */
+  failures(peer: number): number {
+    return this.#peers.get(peer)?.failures ?? 0;
+  }
+
+  /** The cause of the last failure, if there were several in a row. A single one is normal when a peer restarts. */
+  repeatedFailure(peer: number): string | null {
     const streak = this.#peers.get(peer);
-    return streak !== undefined && streak.failures > 1 && sentBytes <= 2 * streak.furthestBytes ? streak.cause : null;
+    return streak !== undefined && streak.failures > 1 ? streak.cause : null;
   }
 
   /** The first failure is retried at once. */
-  failed(peer: number, cause: string, sentBytes: number): void {
-    const streak = this.#peers.get(peer) ?? { failures: 0, untilTick: 0, skippedWait: false, cause, furthestBytes: 0 };
-    streak.furthestBytes = Math.max(streak.furthestBytes, sentBytes);
+  failed(peer: number, cause: string): void {
+    const streak = this.#peers.get(peer) ?? { failures: 0, untilTick: 0, skippedWait: false, cause };
     streak.cause = cause;
     streak.untilTick = this.#tick + Math.min(2 ** streak.failures - 1, MAX_WAIT_TICKS);
     streak.failures++;
@@ -48,6 +47,12 @@ export class SnapshotBackoff {
     if (streak === undefined || streak.skippedWait) return;
     streak.untilTick = this.#tick;
     streak.skippedWait = true;
+  }
+
+  /** Ends the wait. A link that drops at intervals would otherwise lose most of the time between its outages. */
+  peerReturned(peer: number): void {
+    const streak = this.#peers.get(peer);
+    if (streak !== undefined) streak.untilTick = this.#tick;
   }
 
   succeeded(peer: number): void {

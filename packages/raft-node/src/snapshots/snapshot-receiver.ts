@@ -44,22 +44,31 @@ export class SnapshotReceiver {
     return this.#phase === 'installing';
   }
 
+  /** Whether the offer would be accepted if no other snapshot were being received. */
+  wants(from: number, header: Uint8Array): boolean {
+    return this.#objectionTo(readSnapshotHeader(header, from, this.deps.self)) === null;
+  }
+
   /** Checks the offer of a peer, and throws if it is refused. Call `staged` or `stagingFailed` afterwards. */
   accept(from: number, header: Uint8Array): Message {
     const message = readSnapshotHeader(header, from, this.deps.self);
-    const index = message.snapshot?.index ?? 0;
-    if (message.term < this.deps.term()) refuse(`from term ${message.term}; the term here is ${this.deps.term()}`);
-    const { stateLost, log } = this.deps;
-    if (stateLost()) {
-      if (index + 1 < log.firstIndex()) refuse(`at ${index}; the log begins at ${log.firstIndex()}`);
-    } else if (index <= this.deps.commit()) {
+    const objection = this.#objectionTo(message);
+    if (objection !== null) {
       // The core sends the leader the last index of the log.
-      this.deps.answer(message);
-      refuse(`at ${index}; the log is committed to ${this.deps.commit()}`);
+      if (message.term >= this.deps.term() && !this.deps.stateLost()) this.deps.answer(message);
+      refuse(objection);
     }
-    if (this.#phase !== 'idle') refuse(`at ${index} while another is ${this.#phase}`);
+    if (this.#phase !== 'idle') refuse(`at ${message.snapshot?.index} while another is ${this.#phase}`);
     this.#phase = 'staging';
     return message;
+  }
+
+  #objectionTo(message: Message): string | null {
+    const { commit, log, stateLost, term } = this.deps;
+    const index = message.snapshot?.index ?? 0;
+    if (message.term < term()) return `from term ${message.term}; the term here is ${term()}`;
+    if (stateLost()) return index + 1 < log.firstIndex() ? `at ${index}; the log begins at ${log.firstIndex()}` : null;
+    return index <= commit() ? `at ${index}; the log is committed to ${commit()}` : null;
   }
 
   stagingFailed(): void {

@@ -1,10 +1,11 @@
 /**
  * Sends snapshots to peers. The core requests one through the log reader, which returns `unavailable` while the state
  * machine prepares it. The MsgSnap that the core then sends becomes a stream, whose end is reported back to the core.
- * There is one stream per peer, and a few in all. An opened snapshot serves every peer that needs one while it is
+ * There is one stream per peer, and a few in all, beside those of urgent learners. An opened snapshot serves every peer that needs one while it is
  * fresh, and is always closed.
  */
 import type { ConfState, Message, Snapshot } from '@understudy/raft-core';
+import { hexId } from '../contracts/logger.js';
 import type { StateMachine, StateSnapshot } from '../contracts/state-machine.js';
 import { writeSnapshotHeader } from '../wire/frame.js';
 import { SnapshotBackoff } from './snapshot-backoff.js';
@@ -17,7 +18,9 @@ export interface SnapshotSenderDeps {
   /** Index of the first entry in the log: a snapshot must reach to just before it, or further. */
   readonly firstIndex: () => number;
   /** Counts bytes sent to a learner; returns how long to wait before the next ones, milliseconds. */
-  readonly spendOnLearner: (bytes: number) => number;
+  readonly spendOnLearner: (bytes: number, learner: number) => number;
+  /** Whether the learner is needed as a voter. */
+  readonly isUrgent: (learner: number) => boolean;
   /** Makes another member send the snapshot to this learner; null if none can. */
   readonly delegate: SnapshotDelegation['ask'] | null;
   /** The configuration that is in effect. */
@@ -86,10 +89,12 @@ export class SnapshotSender {
   #lastBytes = 0;
   // No peer needs it any more: closed as soon as it is open.
   #discardOpening = false;
-  // By peer; at most `maxSnapshotStreams`, including snapshots that were promised to the core and are not sent yet.
+  // By peer.
   readonly #streams = new Map<number, Stream>();
-  #promised = 0;
-  #promisedToLearners = 0;
+  // Peers whose snapshots were promised to the core, and are not sent yet. They count like streams.
+  readonly #promised = new Set<number>();
+  // Peers whose last request met a limit on streams.
+  readonly #queued = new Set<number>();
   // Learners whose last source failed: this member sends them their snapshots itself.
   readonly #fedHere = new Set<number>();
   readonly #backoff = new SnapshotBackoff();
@@ -116,7 +121,7 @@ export class SnapshotSender {
 
   /** True if a snapshot is on its way to a learner, from here or from another member. */
   get feedsLearners(): boolean {
-    return this.#learnerStreams() > 0;
+    return [...this.#streams.keys()].some((to) => this.#isLearner(to));
   }
 
   /** Null if none is being sent to it. */
@@ -128,24 +133,31 @@ export class SnapshotSender {
     return { index, sentBytes, totalBytes: Math.max(totalBytes, sentBytes), source };
   }
 
+  failures(to: number): number {
+    return this.#backoff.failures(to);
+  }
+
+  /** Null while a snapshot is under way: that one is not judged by the earlier ones. */
   repeatedFailure(to: number): string | null {
-    return this.#backoff.repeatedFailure(to, this.#streams.get(to)?.sentBytes ?? 0);
+    return (this.#streams.get(to)?.sentBytes ?? 0) > 0 ? null : this.#backoff.repeatedFailure(to);
+  }
+
+  /** The peer whose snapshot must end before this one's begins; 0 for none. */
+  waitsFor(to: number): number {
+    return this.#queued.has(to) ? this.#blockerOf(to) : 0;
   }
 
   /** Called by the core, which sends the returned snapshot in its next Ready. */
   offer(to: number): Snapshot | 'unavailable' {
+    this.#queued.delete(to);
     if (this.#backoff.isWaiting(to)) return 'unavailable';
-    const { maxLearnerSnapshots, maxSnapshotStreams } = this.limits;
-    const learner = this.#isLearner(to);
-    // A peer that is being sent a snapshot already does not count twice.
-    if (!this.#streams.has(to)) {
-      if (this.#streams.size + this.#promised >= maxSnapshotStreams) return 'unavailable';
-      if (learner && this.#learnerStreams() + this.#promisedToLearners >= maxLearnerSnapshots) return 'unavailable';
+    if (this.#blockerOf(to) !== 0) {
+      this.#queued.add(to);
+      return 'unavailable';
     }
     const view = this.#view;
     if (view !== null && this.#isFresh(view)) {
-      this.#promised++;
-      if (learner) this.#promisedToLearners++;
+      this.#promised.add(to);
       return view.forCore;
     }
     if (view !== null) this.#retire(view);
@@ -155,8 +167,7 @@ export class SnapshotSender {
 
   /** The promised snapshots were in the Ready that has just been handled. */
   readyHandled(): void {
-    this.#promised = 0;
-    this.#promisedToLearners = 0;
+    if (this.#promised.size > 0) this.#promised.clear();
   }
 
   send(message: Message): void {
@@ -202,7 +213,7 @@ export class SnapshotSender {
     const pace: SnapshotPace = {
       sent: (bytes) => {
         stream.sentBytes += bytes;
-        return this.#isLearner(to) ? this.deps.spendOnLearner(bytes) : 0;
+        return this.#isLearner(to) ? this.deps.spendOnLearner(bytes, to) : 0;
       },
     };
     const onEnd = (error: Error | null) => this.#onStreamEnd(stream, error);
@@ -212,6 +223,11 @@ export class SnapshotSender {
   /** The peer no longer reports a fault, which may be why its snapshots failed. */
   faultEnded(peer: number): void {
     this.#backoff.faultEnded(peer);
+  }
+
+  /** The peer has connected again, so an outage may be why its snapshots failed. */
+  peerReturned(peer: number): void {
+    this.#backoff.peerReturned(peer);
   }
 
   tick(): void {
@@ -231,6 +247,7 @@ export class SnapshotSender {
     if (this.#view !== null) this.#retire(this.#view);
     if (this.#opening) this.#discardOpening = true;
     this.#fedHere.clear();
+    this.#queued.clear();
     this.#backoff.clear();
   }
 
@@ -246,10 +263,15 @@ export class SnapshotSender {
     return this.deps.confState().learners.includes(id);
   }
 
-  #learnerStreams(): number {
-    let count = 0;
-    for (const to of this.#streams.keys()) if (this.#isLearner(to)) count++;
-    return count;
+  /** A peer whose stream takes the last place under a limit; 0 if there is a place for this one. */
+  #blockerOf(to: number): number {
+    const { isUrgent } = this.deps;
+    // A peer that is being sent a snapshot already does not count twice.
+    if (this.#streams.has(to) || isUrgent(to)) return 0;
+    const busy = [...new Set([...this.#streams.keys(), ...this.#promised])];
+    const learners = this.#isLearner(to) ? busy.filter((id) => this.#isLearner(id)) : [];
+    const counted = busy.filter((id) => !isUrgent(id));
+    return learners[this.limits.maxLearnerSnapshots - 1] ?? counted[this.limits.maxSnapshotStreams - 1] ?? 0;
   }
 
   #open(to: number): void {
@@ -297,16 +319,16 @@ export class SnapshotSender {
     this.#streams.delete(to);
     if (error === null) this.#backoff.succeeded(to);
     else {
-      this.#failed(to, `sending a snapshot to member ${to}`, error, stream.sentBytes);
+      this.#failed(to, `sending a snapshot to member ${hexId(to)}`, error);
       // The cause may be in this view of the state, which does not see later repairs.
       if (source === this.deps.self && !view.retired) this.#retire(view);
     }
     this.deps.report(to, error === null ? 'finished' : 'failed');
   }
 
-  #failed(to: number, text: string, error: Error, sentBytes = 0): void {
+  #failed(to: number, text: string, error: Error): void {
     this.deps.warn(text, error);
-    this.#backoff.failed(to, error.message, sentBytes);
+    this.#backoff.failed(to, error.message);
   }
 
   #retire(view: View): void {
