@@ -16,6 +16,7 @@ import {
 import type { PeerProgress, RaftNodeStatus } from '@understudy/raft-node';
 import { isFarBehind, ownFault, peerFault } from '../member/health/faults.js';
 import type { LocalMember } from '../member/local-member.js';
+import { namedMember } from '../member/member-name.js';
 import type { MemberRecord } from '../records/member-record.js';
 import { isLearner } from '../records/member-view.js';
 import { protocolOf } from '../tables/member-state.js';
@@ -63,7 +64,7 @@ export function clusterView(
     // No spread syntax: it makes thousands of these objects slow to create and to read.
     return {
       id: record.id,
-      name: record.name || (record.addedAs ?? ''),
+      name: namedMember(state, record.id).name,
       role: roleOf(record, status),
       peerUrls: record.peerUrls,
       zone: record.zone,
@@ -75,6 +76,7 @@ export function clusterView(
       replication: observation.replication,
       match: observation.match,
       snapshot: observation.snapshot ?? null,
+      waitsForId: observation.waitsForId ?? 0,
       protocol: record.protocol,
       promotion: record.promotion,
       triggers: record.triggers,
@@ -136,8 +138,10 @@ export function observeMembers(member: LocalMember, status: RaftNodeStatus): Obs
       isSlow: behindMs > member.config.electionTimeoutMs && isFarBehind(behindMs, status.uncommittedMs ?? 0),
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
-      // A copy that keeps starting again is no progress, and gives no estimate of its end.
-      snapshot: peer?.snapshotFailure == null ? (peer?.snapshot ?? null) : null,
+      lagBytes: peer?.lagBytes,
+      snapshot: peer?.snapshot ?? null,
+      failedSnapshots: peer?.failedSnapshots ?? 0,
+      waitsForId: peer?.waitsForId ?? 0,
       silentMs: isHere ? 0 : (peer?.answeredMs ?? null),
       recovering: isHere ? status.recovering !== null : (peer?.recovering ?? false),
     };

@@ -14,6 +14,7 @@ import {
   type Policy,
   plan,
 } from '@understudy/membership';
+import { urgentLearners } from '@understudy/membership/internal';
 import type { WsTransport } from '@understudy/transport-ws';
 import { MAX_TIMER_MS } from '@understudy/waiting';
 import type { LocalMember } from '../member/local-member.js';
@@ -223,11 +224,13 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   }
 
   async #runRound(): Promise<void> {
-    const { member, metrics } = this.#deps;
+    const { member, metrics, policy } = this.#deps;
     // The next round begins with the end of the actions that run, or with the first observation of the members.
     if (this.#acting || this.#stopped || !member.node.isLeader || !this.#history.hasObserved) return;
     const { commands } = member.state.ladder;
-    this.inspector?.advance(this.view());
+    const view = this.view();
+    this.inspector?.advance(view);
+    member.node.prioritizeLearners(urgentLearners(view, policy.policy, performance.now()));
     const now = this.plan();
     const alarms = countBy(this.#alarms.list, ({ alarm }) => alarm);
     metrics?.planned({ slack: now.slack, holds: countBy(now.holds, ({ reason }) => reason), alarms });

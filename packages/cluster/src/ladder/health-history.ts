@@ -102,9 +102,6 @@ export class HealthHistory {
     let changed = observations.length !== this.#tracks.size;
     const seen = new Set(observations.map(({ id }) => id));
     for (const id of this.#tracks.keys()) if (!seen.has(id)) this.#tracks.delete(id);
-    const isSendingSnapshot = observations.some(
-      ({ id, snapshot }) => (snapshot?.sentBytes ?? 0) > (this.#tracks.get(id)?.snapshotSentBytes ?? 0),
-    );
     for (const observation of observations) {
       const { id, silentMs, recovering, fault, slowByMs } = observation;
       const trouble = fault ?? (recovering ? 'recovering' : slowByMs ? 'slow' : undefined);
@@ -115,9 +112,7 @@ export class HealthHistory {
       changed ||= before === undefined || this.#differ(before, after, context) || this.#troubles.get(id) !== trouble;
       if (trouble === undefined) this.#troubles.delete(id);
       else this.#troubles.set(id, trouble);
-      // Snapshots are sent in turn, and a member that waits for its own has not stalled.
-      const isQueued = isSendingSnapshot && observation.answers && observation.replication === 'probe';
-      this.#tracks.set(id, isQueued ? { ...after, progressAtMs: nowMs } : after);
+      this.#tracks.set(id, after);
     }
     return changed;
   }
@@ -139,12 +134,16 @@ export class HealthHistory {
   /** Whether more than time has changed. A duration counts only if it has crossed a limit. */
   #differ(before: MemberHealth, after: MemberHealth, context: ObservationContext): boolean {
     const isSlow = ({ lastRoundMs }: MemberHealth): boolean => (lastRoundMs ?? 0) > this.#electionTimeoutMs;
+    const isStalled = ({ lookedAtMs, progressAtMs }: MemberHealth): boolean =>
+      lookedAtMs - progressAtMs >= (context.learnerStallMs ?? Number.POSITIVE_INFINITY);
     return (
       MOMENTS.some((name) => (before[name] === null) !== (after[name] === null)) ||
       before.catchUp.replication !== after.catchUp.replication ||
       staysSlow(before, context) !== staysSlow(after, context) ||
       paceOf(before, this.#electionTimeoutMs) !== paceOf(after, this.#electionTimeoutMs) ||
-      isSlow(before) !== isSlow(after)
+      isSlow(before) !== isSlow(after) ||
+      after.progressAtMs < before.progressAtMs ||
+      isStalled(before) !== isStalled(after)
     );
   }
 }

@@ -6,7 +6,7 @@
 import { isUndersized, shortfallRank } from '../fitness/shortfall.js';
 import { verdictOf } from '../fitness/verdict.js';
 import { formatAge, formatDuration } from '../policy/duration.js';
-import { describeDownTime, hasNeverStarted, removalDueAt, stallDueAt } from '../rules/down-time.js';
+import { describeDownTime, fallsBehind, hasNeverStarted, removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { describeMember, isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';
 import { describeLoss, isLost } from '../view/fault.js';
@@ -25,6 +25,7 @@ import {
   takesPlaceOf,
 } from './situation.js';
 import { keepsLearners } from './spare-learners.js';
+import { whyIneligible } from './standby-choice.js';
 import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
 import { holdWindow, isLossLimited } from './voter-removal.js';
 
@@ -122,12 +123,15 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
   const who = describeMember(member);
   const counts = isLimited(situation, member);
   const stallMs = stallDueAt(member, policy);
-  if (nowMs >= stallMs) {
+  // A learner that stores entries catches up when the writes ease. That is better than having none.
+  const isBehind = fallsBehind(member, policy, nowMs);
+  if (nowMs >= stallMs && (!isBehind || hasReadyStandby(situation))) {
     const since = formatAge(nowMs - stallMs + policy.learnerStallMs);
     if (hasNeverStarted(member)) {
       return remove(situation, member, 'never-started', counts, `remove ${who}: it has not started for ${since}`);
     }
-    return remove(situation, member, 'stalled', counts, `remove ${who}: it has made no progress for ${since}`);
+    const why = isBehind ? `it has come no closer to the leader for ${since}` : `it has made no progress for ${since}`;
+    return remove(situation, member, 'stalled', counts, `remove ${who}: ${why}`);
   }
   const isAwaitedForMove = isFromSwapOrMove(member) && !member.started;
   if (!isAwaitedForMove && isSurplus(situation, assignments, member)) {
@@ -147,10 +151,19 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
   const unfit = whyUnfit(situation.view, member);
   if (unfit !== undefined && blocksStandby(situation, assignments))
     return remove(situation, member, 'stalled', counts, `remove ${who}: it is not eligible to vote: ${unfit}`);
+  if (isBehind) {
+    return hold(
+      holdMember(member, 'no-standby', `${who} falls behind, and stays since no standby could take its place`),
+    );
+  }
   if (member.answers) return NOTHING;
   const limit = formatDuration(policy.learnerStallMs);
   const text = `${who} ${describeDownTime(member, nowMs)}; after ${limit} without progress, it is removed`;
   return hold(holdMember(member, 'silent-delay', text, stallMs));
+}
+
+function hasReadyStandby(situation: Situation): boolean {
+  return situation.view.standbys.some((one) => one.connected && whyIneligible(situation, one) === undefined);
 }
 
 /** A standby that was found fit is needed for a repair, and only `maxLearners` keeps it from being activated. */

@@ -3,7 +3,7 @@
  * a missing one delays a repair until the next event.
  */
 
-import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
+import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, storesUntil, waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil, moveBackoffUntil } from '../rules/flapping.js';
 import { paceDueAt, staysSlow } from '../rules/pace.js';
 import type { MemberView } from '../view/cluster-view.js';
@@ -36,7 +36,7 @@ function momentsOf({ view, policy, nowMs }: Situation, member: MemberView): read
   const waitedForMs = waitedForUntil(member, policy, view.electionTimeoutMs);
   if (member.answers) {
     const stableMs = closeSinceMs === null ? null : closeSinceMs + policy.stabilizationTimeMs;
-    return [flapsUntilMs, stableMs, stallDueAt(member, policy), waitedForMs];
+    return [flapsUntilMs, stableMs, stallDueAt(member, policy), storesUntil(member, policy), waitedForMs];
   }
   return [
     flapsUntilMs,
@@ -44,6 +44,7 @@ function momentsOf({ view, policy, nowMs }: Situation, member: MemberView): read
     lossDueAt(member, policy, view.electionTimeoutMs),
     removalDueAt(member, policy),
     stallDueAt(member, policy),
+    storesUntil(member, policy),
     waitedForMs,
   ];
 }

@@ -52,9 +52,11 @@ export function lossDueAt(member: MemberView, policy: Policy, electionTimeoutMs:
 }
 
 /** How long the member has been unreachable, for an operator. */
-export function describeSilence({ started, track, addedAtMs, fault }: MemberView, nowMs: number): string {
+export function describeSilence(member: MemberView, nowMs: number): string {
+  const { track, addedAtMs, fault } = member;
   // An initial member has no time at which it was added.
-  if (!started) return `has not started for ${formatAge(nowMs - Math.max(addedAtMs, track.silentSinceMs ?? nowMs))}`;
+  if (!hasRun(member))
+    return `has not started for ${formatAge(nowMs - Math.max(addedAtMs, track.silentSinceMs ?? nowMs))}`;
   const age = formatAge(nowMs - (track.quietSinceMs ?? nowMs));
   return fault == null ? `has been unreachable for ${age}` : `has been down for ${age} (${fault})`;
 }
@@ -69,9 +71,25 @@ export function describeDownTime(member: MemberView, nowMs: number): string {
   return `has been unreachable for ${formatAge(nowMs - silentSinceMs)}, except for brief periods`;
 }
 
-/** A new member counts as started only when it has the data. If it answers or reports a fault, it is running. */
-export function hasNeverStarted({ started, answers, fault }: MemberView): boolean {
-  return !started && !answers && fault == null;
+/** A new member counts as started only when it has the data. An outage shows that it has answered before. */
+export function hasRun({ started, track }: MemberView): boolean {
+  return started || track.falls.length > 0;
+}
+
+/** A member that answers or reports a fault is running. */
+export function hasNeverStarted(member: MemberView): boolean {
+  return !hasRun(member) && !member.answers && member.fault == null;
+}
+
+/** Until when a member that is behind counts as one that still stores entries; null if it has stored none. */
+export function storesUntil({ track }: MemberView, policy: Policy): number | null {
+  const storedAtMs = track.behind?.storedAtMs ?? null;
+  return storedAtMs === null ? null : storedAtMs + policy.learnerStallMs;
+}
+
+/** Whether the member is stalled only because its lag does not shrink. */
+export function fallsBehind(member: MemberView, policy: Policy, nowMs: number): boolean {
+  return nowMs >= stallDueAt(member, policy) && nowMs < (storesUntil(member, policy) ?? nowMs);
 }
 
 /** When a learner or reader will have made no progress for `learnerStallMs`; never while it is close to the leader. */

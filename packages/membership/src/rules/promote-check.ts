@@ -11,10 +11,12 @@ import {
   findMember,
   lagOf,
   MemberRole,
+  type MemberView,
   membersInRole,
 } from '../view/cluster-view.js';
 import { describeFault } from '../view/fault.js';
 import { describeEstimate, describeSnapshot } from './catch-up-estimate.js';
+import { hasRun } from './down-time.js';
 import { ALLOWED, type CheckOptions, type CheckResult, refuse, STRICT } from './member-check.js';
 import { quorumSize } from './quorum.js';
 
@@ -31,12 +33,16 @@ export function checkPromote(
     return refuse('not-learner', `${who} is a ${member.role}; only learners can be promoted`);
   }
   if (member.fault != null) return refuse('silent', `${who} ${describeFault(member.fault)}`);
-  if (!member.answers && !member.started) return refuse('silent', `${who} has not started`);
+  if (!member.answers && !hasRun(member)) return refuse('silent', `${who} has not started`);
   if (!member.answers) return refuse('silent', `${who} has not answered within an election timeout`);
   if (member.recovering) return refuse('recovering', `${who} lost a part of its log and is fetching it again`);
   if (member.replication === 'snapshot') {
     const progress = `${describeSnapshot(member)}; ${describeEstimate(view, member, policy)}`;
     return refuse('in-snapshot', `${who} is still being sent a snapshot: ${progress}`);
+  }
+  if (member.waitsForId) {
+    const other = describeMember(findMember(view, member.waitsForId) ?? { id: member.waitsForId, name: '' });
+    return refuse('probing', `${who} waits for its snapshot until that of ${other} has ended`);
   }
   if (member.replication === 'probe') return refuse('probing', `it is not known yet where the log of ${who} ends`);
   const lag = lagOf(view, member);
@@ -62,4 +68,11 @@ function checkStarted(view: ClusterView): CheckResult {
     'not-enough-started',
     `${started} of ${voters.length + 1} voters would have started; the quorum would be ${quorum}`,
   );
+}
+
+/** Whether the member passes the checks of lag of an automatic promotion: in entries, and in the time of a round. */
+export function isInSync({ electionTimeoutMs }: ClusterView, { track }: MemberView): boolean {
+  const { closeSinceMs, lastRoundMs, lookedAtMs, roundStartedAtMs } = track;
+  if (closeSinceMs === null || lastRoundMs === null) return false;
+  return Math.max(lastRoundMs, lookedAtMs - roundStartedAtMs) <= electionTimeoutMs;
 }

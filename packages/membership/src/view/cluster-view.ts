@@ -93,6 +93,8 @@ export interface MemberView {
   readonly match: number;
   /** The snapshot that the member is being sent; null if there is none or its progress is unknown. */
   readonly snapshot: SnapshotProgress | null;
+  /** The member whose snapshot must end before this one's begins; 0 or missing for none. */
+  readonly waitsForId?: number;
   /** The protocol versions that the member supports; null until it has reported them. */
   readonly protocol: ProtocolRange | null;
   /** How the member gets promoted while it is a learner. Unused for readers; a voter keeps it in case it is demoted. */

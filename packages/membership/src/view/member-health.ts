@@ -8,6 +8,7 @@
  * that outlives the leader.
  */
 import type { ReplicationState, SnapshotProgress } from './cluster-view.js';
+import { trackProgress } from './progress.js';
 
 /** How many outages are kept. */
 const FALLS_KEPT = 8;
@@ -37,6 +38,18 @@ export interface MemberHealth {
    * When the member was last seen making progress, or within `promoteMaxLag`. A learner without progress is stalled.
    */
   readonly progressAtMs: number;
+  /** How the member has fared since it was last within `promoteMaxLag`; missing while it is, or waits for its snapshot. */
+  readonly behind?:
+    | {
+        /** When it last made progress that cannot be taken back. `progressAtMs` returns to this after a setback. */
+        readonly gainedAtMs: number;
+        /** When it last stored entries; null if it has not. */
+        readonly storedAtMs: number | null;
+        readonly failedSnapshots: number;
+        /** Its lag at intervals, oldest first. */
+        readonly lags: readonly { readonly atMs: number; readonly lag: number }[];
+      }
+    | undefined;
   /** How long the last finished catch-up round took; null before the first one. */
   readonly lastRoundMs: number | null;
   /** How long the last two rounds took in which the member was close and stored entries. Idle rounds show no pace. */
@@ -70,7 +83,13 @@ export interface MemberObservation {
   readonly answers: boolean;
   readonly replication: ReplicationState;
   readonly match: number;
+  /** The size of the entries that the member lacks. Without it, progress is measured in entries. */
+  readonly lagBytes?: number | undefined;
   readonly snapshot?: SnapshotProgress | null;
+  /** How many of the member's snapshots have failed since the last one succeeded. */
+  readonly failedSnapshots?: number;
+  /** The member whose snapshot must end before this one's begins; 0 or missing for none. */
+  readonly waitsForId?: number;
   /** Whether the member is a voter that stores entries much later than the quorum does. */
   readonly isSlow?: boolean;
   /** Whether the member shut down cleanly. Such an outage does not count toward flapping. */
@@ -82,6 +101,8 @@ export interface TrackContext {
   readonly lastIndex: number;
   readonly promoteMaxLag: number;
   readonly stabilizationTimeMs: number;
+  /** The time over which a lag must shrink. Default: that of the policy, five minutes. */
+  readonly learnerStallMs?: number;
 }
 
 /** Returns a member's health after one more observation; `previous` is undefined at the first one. */
@@ -93,6 +114,7 @@ export function trackMember(
 ): MemberHealth {
   const answersSinceMs = observation.answers ? (previous?.answersSinceMs ?? nowMs) : null;
   const close = isClose(observation, context);
+  const isQueued = observation.answers && (observation.waitsForId ?? 0) !== 0;
   return {
     lookedAtMs: nowMs,
     answersSinceMs,
@@ -100,7 +122,9 @@ export function trackMember(
     silentSinceMs: trackSilence(previous, answersSinceMs, context.stabilizationTimeMs, nowMs),
     falls: trackFalls(previous, observation, nowMs),
     closeSinceMs: close ? (previous?.closeSinceMs ?? nowMs) : null,
-    progressAtMs: close || hasProgress(previous, observation) ? nowMs : (previous?.progressAtMs ?? nowMs),
+    ...(previous === undefined || close || isQueued
+      ? { progressAtMs: nowMs }
+      : trackProgress(previous, observation, context, nowMs)),
     ...trackRound(previous, observation, context.lastIndex, nowMs),
     writeRoundsMs: trackWriteRounds(previous, observation, nowMs),
     ...trackSlowness(previous, observation, context.lastIndex, nowMs),
@@ -113,11 +137,6 @@ export function trackMember(
 function isClose(observation: MemberObservation, context: TrackContext): boolean {
   const lag = context.lastIndex - observation.match;
   return observation.answers && observation.replication === 'replicate' && lag <= context.promoteMaxLag;
-}
-
-function hasProgress(previous: MemberHealth | undefined, observation: MemberObservation): boolean {
-  if (previous === undefined || !observation.answers) return false;
-  return observation.match > previous.match || (observation.snapshot?.sentBytes ?? 0) > previous.snapshotSentBytes;
 }
 
 function trackSilence(
