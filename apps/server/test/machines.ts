@@ -7,6 +7,7 @@ import { freePorts, waitUntil } from '@understudy/testbed';
 import pino from 'pino';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
+import type { PeerMode } from '../src/modes/peer-mode.js';
 import type { RunningServer } from '../src/running-server.js';
 import { startServer } from '../src/start-server.js';
 
@@ -20,6 +21,7 @@ export class Machine {
   /** The host of its default URLs. */
   ownHost: string | null = null;
   #server: RunningServer | null = null;
+  #mode: object | undefined;
 
   constructor(
     readonly name: string,
@@ -27,6 +29,11 @@ export class Machine {
     readonly clientUrl: string,
     readonly peerUrl: string,
   ) {}
+
+  /** The inside of a machine that is a member. */
+  get services(): PeerMode['services'] {
+    return (this.#mode as PeerMode).services;
+  }
 
   get server(): RunningServer {
     if (this.#server === null) throw new Error(`${this.name} does not run`);
@@ -44,8 +51,11 @@ export class Machine {
     const parsed = parseCommandLine([...own, ...urls, ...flags], {}, '0.0.0');
     if (parsed.kind !== 'run') throw new Error('the flags do not run a server');
     const logger = pino({}, { write: (line) => this.#logged(JSON.parse(line)) });
+    const onMode = (mode: object): void => {
+      this.#mode = mode;
+    };
     this.#server = await startServer(
-      { logger },
+      { logger, onMode },
       resolveConfig(parsed.flags, false, { peers: [], ownHost: this.ownHost }),
     );
     return this;

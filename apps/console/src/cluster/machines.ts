@@ -103,6 +103,7 @@ function memberHealth(member: LadderMember, confirmed: boolean): Health {
     const text = `${bytes(snapshotSent)} of ${bytes(snapshotSize)}`;
     return { tone: 'accent', text, progress: Math.min(1, snapshotSent / snapshotSize) };
   }
+  if (member.waitsFor) return { tone: 'accent', text: `copies after ${member.waitsFor}` };
   if (member.recovering) return { tone: 'warn', text: 'recovering' };
   if (member.slow) return { tone: 'warn', text: `slow, lag ${count(lag)}` };
   if (member.draining) return { tone: 'warn', text: `draining, lag ${count(lag)}` };

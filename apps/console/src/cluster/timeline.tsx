@@ -42,8 +42,9 @@ function toleranceOf(step: TimelineStep): string {
   return step.failureTolerance === 0 ? 'no failure tolerance' : `survives ${plural(step.failureTolerance, 'failure')}`;
 }
 
-export function timeOf({ type, afterMs }: TimelineStep): string {
+export function timeOf({ type, afterMs, isTimeUnknown }: TimelineStep): string {
   if (type === 'now') return 'Now';
+  if (isTimeUnknown) return 'Unknown';
   return afterMs < 500 ? 'At once' : `In ${duration(Math.round(afterMs / 1000) * 1000)}`;
 }
 

@@ -31,8 +31,9 @@ export function warningLines({ outcome }: WhatIfResponse): string[] {
   );
 }
 
-function stepRow({ afterMs, type, text, voters, answeringVoters, failureTolerance }: TimelineStep): string[] {
-  const after = type === 'now' ? 'now' : roughly(afterMs);
+function stepRow(step: TimelineStep): string[] {
+  const { afterMs, isTimeUnknown, type, text, voters, answeringVoters, failureTolerance } = step;
+  const after = type === 'now' ? 'now' : isTimeUnknown ? 'unknown' : roughly(afterMs);
   const hasQuorum = type !== 'no-quorum' && 2 * answeringVoters > voters;
   return [after, `${answeringVoters} of ${voters}`, hasQuorum ? String(failureTolerance) : 'NO QUORUM', text];
 }

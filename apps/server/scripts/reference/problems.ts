@@ -49,9 +49,9 @@ const MEANINGS: Record<Code, string> = {
   'no-replacement':
     'The leader raises this alarm if a voter is down for `failoverAfter`, and no machine can take its place.',
   stalled:
-    'The leader raises this alarm if a learner or reader makes no progress for `learnerStall`, or if a voter is `not-acknowledging`.',
+    'The leader raises this alarm if a learner or reader [makes no progress](ladder.md#a-learner-that-makes-no-progress) for `learnerStall`, or if a voter is `not-acknowledging`.',
   'copy-failing':
-    'At least two copies of the data to a member have failed in a row. The text has the cause of the last failure. The problem ends when a copy succeeds, or gets twice as far as the failed ones. Until then, copying does not count as progress for `learnerStall`.',
+    'At least two copies of the data to a member have failed in a row. The text has the cause of the last failure. The problem is not listed while a copy is under way.',
   'never-started':
     'The leader raises this alarm if a new member has not started within `learnerStall`. The text has the error of the connection.',
   'cannot-write': "The leader raises this alarm if a member's disk hangs, fails or is full.",

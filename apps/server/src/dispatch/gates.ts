@@ -50,6 +50,12 @@ const CALLS: Record<GatedCalls, (method: MethodDescriptor, request: object, memb
 };
 
 const REFUSALS: Record<GatedCode, (method: MethodDescriptor, call: Call) => RpcStatus> = {
+  'no-data': () => ({
+    code: StatusCode.UNAVAILABLE,
+    text: 'understudy: this member has not received the data yet; retry later, or ask another member',
+    retryable: true,
+    outcome: 'not-applied',
+  }),
   'state-lost': () => STATE_LOST,
   learner: refusalByLearner,
   migrating: refusalByMigration,

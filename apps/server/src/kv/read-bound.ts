@@ -1,12 +1,5 @@
 /** What a read waits for before it uses the local state, and the age that its answer then reports. */
-import {
-  etcdErrors,
-  type RangeResponse,
-  type RequestOp,
-  RpcError,
-  StatusCode,
-  type TxnRequest,
-} from '@understudy/protocol';
+import { etcdErrors, type RangeResponse, type RequestOp, RpcError, type TxnRequest } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
 import { leaderlessAfterMs } from '../dispatch/leader-required.js';
 import type { Member } from '../member/member.js';
@@ -23,7 +16,6 @@ export async function readBound(member: Member, serializable: boolean, call: Cal
     await member.readBarrier(call);
     return {};
   }
-  if (member.state.confState.voters.length === 0) throw noDataYet();
   if (!member.isLearner) return {};
   if (member.isReader && call.requireLeader === true && !(await member.staleness.isWithin(leaderlessAfterMs(member)))) {
     throw RpcError.from(etcdErrors.noLeader);
@@ -31,12 +23,6 @@ export async function readBound(member: Member, serializable: boolean, call: Cal
   await member.staleness.check();
   if (member.isReader) await member.staleness.firstAttempt();
   return { stalenessMs: member.staleness.boundMs ?? UNKNOWN_AGE_MS };
-}
-
-/** The state of a joining member is empty until its copy ends, so it would find no key. */
-function noDataYet(): RpcError {
-  const text = 'understudy: this member has not received the data yet; retry later, or ask another member';
-  return new RpcError(StatusCode.UNAVAILABLE, text, { retryable: true, outcome: 'not-applied' });
 }
 
 /** Only a range can report an age, so a reader makes a transaction linearizable if its answer may contain none. */

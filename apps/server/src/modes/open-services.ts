@@ -113,8 +113,11 @@ export function openServices(
         : ladder.rollout.answerStandby(registrationId),
   });
 
-  // An orchestrator sends clients to ready machines only, and the last voter may leave as soon as this one has its vote.
-  const own = openProbes(member, processDetectors, processDetectors.rollout && (() => forwarder.isServed()));
+  const own = openProbes(member, processDetectors, {
+    forwards: () => forwarder.forwards,
+    // An orchestrator sends clients to ready machines only, and the last voter may leave as soon as this one has its vote.
+    isServedByVoter: processDetectors.rollout && (() => forwarder.isServed()),
+  });
   const { probes } = own;
   addHealthService(table, own);
   const dispatcher = new Dispatcher(member, withCommandEvents(table, member, events), access, leaderCalls, forwarder);

@@ -18,22 +18,33 @@ export interface MemberProbes {
   failed(): void;
 }
 
-/** etcd's checks, and one of the disk. No condition fails `serializable_read`, which is answered from memory. */
+/** etcd's checks, and one of the disk. */
 const CHECKS = ['data_corruption', 'disk_writable', 'serializable_read', 'linearizable_read', 'non_learner'] as const;
 
 const MIN_READ_TIMEOUT_MS = 1000;
 
-/** A member that `isServedByVoter` passes the check `linearizable_read`, whatever its own state has. */
+/** How a member passes its calls on to a voter. */
+export interface Forwarding {
+  /** A member that forwards needs no data. */
+  readonly forwards?: () => boolean;
+  /** If true, the member passes the check `linearizable_read`, whatever its own state has. */
+  readonly isServedByVoter?: (() => Promise<boolean>) | undefined;
+}
+
 export function openProbes(
   member: Member,
   ofProcess: ProcessDetectors,
-  isServedByVoter?: () => Promise<boolean>,
+  { forwards, isServedByVoter }: Forwarding = {},
 ): MemberProbes & HealthSource {
   const { state, metrics } = member;
   let stopping = false;
   let live = true;
   const readiness = new Readiness(
-    { ...detectorsOf(member), stopping: () => (stopping ? 'stopping' : null) },
+    {
+      ...detectorsOf(member),
+      'no-data': () => (forwards?.() ? null : DETECTORS['no-data'](member)),
+      stopping: () => (stopping ? 'stopping' : null),
+    },
     ofProcess,
   );
   const ready = {

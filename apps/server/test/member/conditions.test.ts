@@ -135,6 +135,7 @@ type Cause = (member: Member, started: Awaited<ReturnType<typeof start>>) => unk
 
 const CAUSES: Record<Exclude<ConditionCode, 'unregistered'>, Cause> = {
   stopping: (_, { server }) => servicesOf(server).drain(),
+  'no-data': ({ state }) => override(state, 'confState', { ...state.confState, voters: [7] }),
   'not-reader': ignore,
   'state-lost': (member) => override(member, 'isStateLost', true),
   'state-corrupt': ({ state: { integrity } }) => {

@@ -1419,6 +1419,8 @@ export interface LadderMember {
   slow?: boolean | undefined;
   /** of a former voter: the member that took its vote, if the leader saw that */
   replacedBy?: number | undefined;
+  /** the name of the member whose snapshot must end before this one's begins */
+  waitsFor?: string | undefined;
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -1457,6 +1459,7 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.performance !== undefined) n += 2 + sizeOfLength(sizeMemberPerformance(m.performance));
   if (m.slow !== undefined) n += 3;
   if (m.replacedBy !== undefined) n += 2 + sizeOfUint64(m.replacedBy);
+  if (m.waitsFor !== undefined) n += 2 + sizeOfString(m.waitsFor);
   return n;
 }
 
@@ -1599,6 +1602,10 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(336);
     w.uint64(m.replacedBy);
   }
+  if (m.waitsFor !== undefined) {
+    w.varint32(346);
+    w.string(m.waitsFor);
+  }
 }
 
 export function readLadderMember(r: WireReader, end: number): LadderMember {
@@ -1636,6 +1643,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let performance: MemberPerformance | undefined = undefined;
   let slow: boolean | undefined = undefined;
   let replacedBy: number | undefined = undefined;
+  let waitsFor: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1742,6 +1750,9 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
       case 336:
         replacedBy = r.uint64(end);
         break;
+      case 346:
+        waitsFor = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
     }
@@ -1782,6 +1793,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
     performance,
     slow,
     replacedBy,
+    waitsFor,
   };
 }
 
@@ -1830,6 +1842,7 @@ export const LadderMember: MessageType<LadderMember> = {
     }),
     /* @__PURE__ */ describeField(41, 'slow', 'slow', 'slow', 'bool', { oneof: '_slow' }),
     /* @__PURE__ */ describeField(42, 'replaced_by', 'replacedBy', 'replacedBy', 'uint64', { oneof: '_replaced_by' }),
+    /* @__PURE__ */ describeField(43, 'waits_for', 'waitsFor', 'waitsFor', 'string', { oneof: '_waits_for' }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1867,6 +1880,7 @@ export const LadderMember: MessageType<LadderMember> = {
       performance: init?.performance,
       slow: init?.slow,
       replacedBy: init?.replacedBy,
+      waitsFor: init?.waitsFor,
     };
   },
   sizeOf: sizeLadderMember,
@@ -8450,6 +8464,8 @@ export interface TimelineStep {
   answeringVoters: number;
   /** all members, and the standbys that take part; none in ClusterState */
   machines: TimelineMachine[];
+  /** it follows a copy without an estimate, so after_ms is only the earliest time */
+  isTimeUnknown?: boolean | undefined;
 }
 
 export function sizeTimelineStep(m: TimelineStep): number {
@@ -8461,6 +8477,7 @@ export function sizeTimelineStep(m: TimelineStep): number {
   if (m.voters !== 0) n += 1 + sizeOfUint64(m.voters);
   if (m.answeringVoters !== 0) n += 1 + sizeOfUint64(m.answeringVoters);
   for (const item of m.machines) n += 1 + sizeOfLength(sizeTimelineMachine(item));
+  if (m.isTimeUnknown !== undefined) n += 2;
   return n;
 }
 
@@ -8494,6 +8511,10 @@ export function writeTimelineStep(m: TimelineStep, w: WireWriter): void {
     w.varint32(sizeTimelineMachine(item));
     writeTimelineMachine(item, w);
   }
+  if (m.isTimeUnknown !== undefined) {
+    w.byte(64);
+    w.bool(m.isTimeUnknown);
+  }
 }
 
 export function readTimelineStep(r: WireReader, end: number): TimelineStep {
@@ -8504,6 +8525,7 @@ export function readTimelineStep(r: WireReader, end: number): TimelineStep {
   let voters: number = 0;
   let answeringVoters: number = 0;
   const machines: TimelineMachine[] = [];
+  let isTimeUnknown: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -8529,12 +8551,15 @@ export function readTimelineStep(r: WireReader, end: number): TimelineStep {
       case 58:
         machines.push(readTimelineMachine(r, r.nested(end)));
         break;
+      case 64:
+        isTimeUnknown = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.TimelineStep', TimelineStep.fields);
     }
   }
 
-  return { afterMs, type, text, failureTolerance, voters, answeringVoters, machines };
+  return { afterMs, type, text, failureTolerance, voters, answeringVoters, machines, isTimeUnknown };
 }
 
 export const TimelineStep: MessageType<TimelineStep> = {
@@ -8550,6 +8575,9 @@ export const TimelineStep: MessageType<TimelineStep> = {
       repeated: true,
       messageType: () => TimelineMachine,
     }),
+    /* @__PURE__ */ describeField(8, 'is_time_unknown', 'isTimeUnknown', 'isTimeUnknown', 'bool', {
+      oneof: '_is_time_unknown',
+    }),
   ],
   create(init?: Partial<TimelineStep>): TimelineStep {
     return {
@@ -8560,6 +8588,7 @@ export const TimelineStep: MessageType<TimelineStep> = {
       voters: init?.voters ?? 0,
       answeringVoters: init?.answeringVoters ?? 0,
       machines: init?.machines ?? [],
+      isTimeUnknown: init?.isTimeUnknown,
     };
   },
   sizeOf: sizeTimelineStep,

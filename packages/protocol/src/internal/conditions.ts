@@ -64,6 +64,13 @@ export const CONDITIONS = {
     check: 'ready',
     probes: ['health', 'serializable'],
   },
+  'no-data': {
+    meaning: 'a new member has not received the data yet, and does not forward',
+    gate: 'arrival',
+    blocks: 'client calls',
+    check: 'serializable_read',
+    probes: ['health', 'serializable', 'grpc', 'reader'],
+  },
   'not-reader': {
     meaning: 'the member is not a reader',
     probes: ['reader'],

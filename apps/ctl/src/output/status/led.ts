@@ -150,6 +150,7 @@ function condition(member: LadderMember): string {
       : `snapshot ${Math.min(99, Math.floor((100 * snapshotSent) / snapshotSize))}%`;
   }
   if (!answers) return started ? `unreachable for ${age(silentMs)}` : 'not started';
+  if (member.waitsFor) return `copies after ${member.waitsFor}`;
   if (recovering) return 'recovering';
   if (member.slow) return 'slow';
   return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';

@@ -12,6 +12,7 @@ import {
   type StandbyView,
   verdictOf,
 } from '@understudy/membership';
+import { hasRun, isInSync } from '@understudy/membership/internal';
 import {
   Decision as DecisionMessage,
   LadderMember,
@@ -26,6 +27,7 @@ import type { Call } from '@understudy/rpc-server';
 export function memberMessage(view: ClusterView, member: MemberView, record: MemberRecord, hold: string): LadderMember {
   const { track, snapshot, protocol } = member;
   const now = track.lookedAtMs;
+  const awaited = view.members.find(({ id }) => id === member.waitsForId);
   const since = (atMs: number | null): number => (atMs === null ? 0 : Math.max(1, Math.round(now - atMs)));
   return LadderMember.create({
     id: member.id,
@@ -34,7 +36,7 @@ export function memberMessage(view: ClusterView, member: MemberView, record: Mem
     peerUrls: [...member.peerUrls],
     clientUrls: [...record.clientUrls],
     isLeader: member.id === view.leaderId,
-    started: member.started,
+    started: member.answers ? member.started : hasRun(member),
     answers: member.answers,
     match: member.match,
     lag: Math.max(0, view.lastIndex - member.match),
@@ -43,7 +45,9 @@ export function memberMessage(view: ClusterView, member: MemberView, record: Mem
     snapshotSize: snapshot?.totalBytes ?? 0,
     silentMs: since(track.silentSinceMs),
     ...(member.slowByMs ? { slow: true } : {}),
-    closeMs: since(track.closeSinceMs),
+    // A voter that is late in time is `slow` instead.
+    closeMs: member.role === 'voter' || isInSync(view, member) ? since(track.closeSinceMs) : 0,
+    ...(awaited && { waitsFor: awaited.name || formatId(awaited.id) }),
     lastRoundMs: Math.round(track.lastRoundMs ?? 0),
     zone: member.zone,
     promotion: member.promotion,

@@ -14,6 +14,8 @@ import {
 import {
   drainedProblems,
   evenVoterProblems,
+  fallsBehind,
+  hasRun,
   lostProblem,
   memberArgument,
   overSizeProblems,
@@ -51,7 +53,7 @@ export function visibleProblems(
   const problems = rankProblems([
     ...absent,
     ...failingCopies(member),
-    ...[...local, ...memberProblems(view, member.state)].filter((problem) => !isExplained(problem)),
+    ...[...local, ...memberProblems(view, policy.policy, member.state)].filter((problem) => !isExplained(problem)),
     ...clusterSecurity({ member, inspector: executor.inspector, registrar }, view).problems,
     ...spaceProblems(member),
     ...redundancyProblems(view, policy.policy),
@@ -83,7 +85,9 @@ function absentMembers({ state, peerFaults }: Member, view: ClusterView, policy:
     .filter(({ answers, fault }) => !answers && fault == null)
     .flatMap((member) => {
       if (member.lost) return lostProblem(policy, member);
-      return awaitsStart(state, member.id) ? unstartedProblem(view, policy, member, causes.get(member.id) ?? '') : [];
+      return awaitsStart(state, member.id) && !hasRun(member)
+        ? unstartedProblem(view, policy, member, causes.get(member.id) ?? '')
+        : [];
     });
 }
 
@@ -130,15 +134,26 @@ function standbyProblems({ standbys }: ClusterView): Problem[] {
   return [withCommand(problem, ['standby', 'remove', ...words], says)];
 }
 
-function memberProblems({ members, alarms }: ClusterView, state: ReplicatedState): Problem[] {
+function memberProblems(view: ClusterView, policy: Policy, state: ReplicatedState): Problem[] {
+  const { members, alarms, lastIndex } = view;
+  const whyStalled = (id: number): string => {
+    const member = members.find((one) => one.id === id);
+    const isBehind = member !== undefined && fallsBehind(member, policy, member.track.lookedAtMs);
+    return isBehind
+      ? `it stores entries, but no faster than clients write, and is ${lastIndex - member.match} behind`
+      : '';
+  };
   return [
-    ...members.flatMap(({ id, fault, answers, started, recovering, slowByMs }) => {
+    ...members.flatMap((member) => {
+      const { id, fault, answers, recovering, slowByMs } = member;
       const machine = namedMember(state, id);
       if (fault != null) return problemOf(fault, machine);
-      if (!answers) return started ? problemOf('unreachable', machine) : [];
+      if (!answers) return hasRun(member) ? problemOf('unreachable', machine) : [];
       if (recovering) return problemOf('recovering', machine);
       return slowByMs ? problemOf('slow', machine, `its lag has reached ${(slowByMs / 1000).toFixed(1)} s`) : [];
     }),
-    ...alarms.map(({ alarm, memberId }) => problemOf(alarm, namedMember(state, memberId))),
+    ...alarms.map(({ alarm, memberId }) =>
+      problemOf(alarm, namedMember(state, memberId), alarm === 'stalled' ? whyStalled(memberId) : ''),
+    ),
   ];
 }

@@ -12,15 +12,17 @@ import {
   type StandbyView,
   trackMember,
 } from '@understudy/membership';
-import { isStarting } from '@understudy/membership/internal';
+import { fallsBehind, isStarting, stallDueAt } from '@understudy/membership/internal';
 import type { ConfState } from '@understudy/raft-core';
 import type { Tables } from '@understudy/state-machine';
 
 export interface ModelMember extends MemberView {
   /** The key of the machine, which stays the same through all roles. */
   readonly key: string;
-  /** When it has caught up, if it answers. */
+  /** When it has caught up, if it answers. Infinity if it is stalled. */
   readonly inSyncAtMs: number;
+  /** Its copy is under way and has no estimate, so `inSyncAtMs` is only the earliest time. */
+  readonly lacksEstimate?: boolean;
   /** When a request that it leaves runs out. Absent for one that was made before, whose end the view does not have. */
   readonly leavesUntilMs?: number;
 }
@@ -53,8 +55,6 @@ export function modelOf(view: ClusterView, basis: Basis): Model {
   const members = view.members
     .filter(({ role }) => role !== 'standby')
     .map((member): ModelMember => {
-      const isClose = member.replication === 'replicate' && view.lastIndex - member.match <= basis.policy.promoteMaxLag;
-      const leftMs = isClose && !member.recovering ? 0 : estimateCatchUpMs(view, member, basis.policy) || basis.copyMs;
       return {
         ...member,
         answers: member.answers || isStarting(member, basis.policy, view.electionTimeoutMs, basis.nowMs),
@@ -62,7 +62,7 @@ export function modelOf(view: ClusterView, basis: Basis): Model {
         protocol: member.protocol ?? (member.origin === 'automation' ? protocol : null),
         inspection: member.inspection ?? undefined,
         key: formatId(member.id),
-        inSyncAtMs: basis.nowMs + leftMs,
+        ...catchUpOf(view, member, basis),
       };
     });
   const standbys = view.standbys.map((standby) => ({
@@ -73,6 +73,26 @@ export function modelOf(view: ClusterView, basis: Basis): Model {
   }));
   const settled = { leadershipConfirmed: true, committedInTerm: true, configInFlight: false, outgoingVoters: [] };
   return { ...view, ...basis, ...settled, members, standbys, lastId: 0 };
+}
+
+function catchUpOf(
+  view: ClusterView,
+  member: MemberView,
+  { copyMs, nowMs, policy }: Basis,
+): Pick<ModelMember, 'inSyncAtMs' | 'lacksEstimate' | 'track'> {
+  const { answers, match, recovering, replication, role, track } = member;
+  const isClose = replication === 'replicate' && view.lastIndex - match <= policy.promoteMaxLag;
+  if (isClose && !recovering) return { track, inSyncAtMs: nowMs };
+  if (answers && role !== 'voter' && nowMs >= stallDueAt(member, policy)) {
+    // One that stores entries goes on doing so.
+    const storedAtMs = fallsBehind(member, policy, nowMs) ? Number.POSITIVE_INFINITY : null;
+    return {
+      track: { ...track, behind: track.behind && { ...track.behind, storedAtMs } },
+      inSyncAtMs: Number.POSITIVE_INFINITY,
+    };
+  }
+  const leftMs = estimateCatchUpMs(view, member, policy);
+  return { track, inSyncAtMs: nowMs + (leftMs || copyMs), lacksEstimate: answers && leftMs === null };
 }
 
 /** The leader cannot ask it, so it may be unfit for more reasons than that link, and nothing may count on it. */
@@ -95,9 +115,10 @@ export function advanced(model: Model, nowMs: number): Model {
     const { slowForMs = 0, writeRoundsMs = [] } = member.track;
     const pace = { slowForMs, writeRoundsMs: writeRoundsMs.length > 0 ? writeRoundsMs : [0] };
     // The observations between the two moments are left out: they would have seen progress, and short rounds.
+    const advances = member.answers && Number.isFinite(member.inSyncAtMs);
     return {
       ...now,
-      track: member.answers ? { ...track, ...pace, progressAtMs: nowMs, lastRoundMs: isInSync ? 0 : null } : track,
+      track: advances ? { ...track, ...pace, progressAtMs: nowMs, lastRoundMs: isInSync ? 0 : null } : track,
     };
   });
   return { ...model, members, nowMs };

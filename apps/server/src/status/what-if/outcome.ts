@@ -34,7 +34,9 @@ export function outcomeOf(
   const voters = votersOf(end);
   const isReached = namesOf(voters) === namesOf(votersOf(commanded));
   const awaited = voters.filter(({ id, key }) => key === NEW_KEY || unstarted.some((one) => one.id === id));
-  const down = votersOf(commanded).filter((one) => !one.answers && one.started && !isGoing(commanded, one));
+  const down = votersOf(commanded).filter(
+    (one) => !one.answers && one.started && !one.lost && !isGoing(commanded, one),
+  );
   const isPaused = paused && timeline.steps.some(({ type }) => MEMBER_CHANGES.includes(type));
   const who = `${namesOf(voters)} ${voters.length === 1 ? 'votes' : 'vote'}`;
   return {

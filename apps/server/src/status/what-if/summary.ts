@@ -24,8 +24,7 @@ export function summaryOf(steps: readonly TimelineStep[]): string {
 function course(now: TimelineStep, later: readonly TimelineStep[], last: TimelineStep): string {
   const lowest = Math.min(...later.map(({ failureTolerance }) => failureTolerance));
   const [from, to] = [now.failureTolerance, last.failureTolerance];
-  const reachedMs = later[later.findLastIndex(({ failureTolerance }) => failureTolerance !== to) + 1]?.afterMs ?? 0;
-  const when = reachedMs < 500 ? 'at once' : `after about ${formatDuration(Math.round(reachedMs / 1000) * 1000)}`;
+  const when = timeOf(later[later.findLastIndex(({ failureTolerance }) => failureTolerance !== to) + 1] ?? now);
   if (lowest >= from) {
     return to === from
       ? `The failure tolerance stays at ${from}.`
@@ -33,6 +32,11 @@ function course(now: TimelineStep, later: readonly TimelineStep[], last: Timelin
   }
   const falls = `The failure tolerance falls from ${from} to ${lowest}`;
   return to === lowest ? `${falls}, and stays there.` : `${falls}, and is ${to} ${when}.`;
+}
+
+function timeOf({ afterMs, isTimeUnknown }: TimelineStep): string {
+  if (isTimeUnknown) return 'after an unknown time';
+  return afterMs < 500 ? 'at once' : `after about ${formatDuration(Math.round(afterMs / 1000) * 1000)}`;
 }
 
 function votersOf({ machines }: TimelineStep): string {

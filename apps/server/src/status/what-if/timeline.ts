@@ -31,6 +31,8 @@ export class Timeline {
   readonly #beganMs: number;
   /** How many standbys the latest `forget` step covers. */
   #forgotten = 0;
+  /** A copy without an estimate has ended, so nobody knows when the later steps happen. */
+  #isTimeUnknown = false;
   /** The names of all machines so far, by member id or registration. */
   readonly #names = new Map<number, string>();
 
@@ -69,6 +71,7 @@ export class Timeline {
     const voters = model.members.filter(({ role }) => role === 'voter');
     this.steps.push({
       afterMs: Math.round(model.nowMs - this.#beganMs),
+      ...(this.#isTimeUnknown && { isTimeUnknown: true }),
       type,
       text: this.withNames(text),
       failureTolerance: failureTolerance(model),
@@ -123,6 +126,7 @@ export class Timeline {
       if (nextMs === Number.POSITIVE_INFINITY) return true;
       this.#model = advanced(this.#model, nextMs);
       const done = copies.filter(({ inSyncAtMs }) => inSyncAtMs === nextMs);
+      this.#isTimeUnknown ||= done.some(({ lacksEstimate }) => lacksEstimate);
       if (done.length > 0)
         this.note('in-sync', `${some(done.map(labelOf))} ${done.length === 1 ? 'has' : 'have'} caught up`, this.#model);
     }
