@@ -20,6 +20,15 @@ export const SLOWDOWN_KINDS = [
 ] as const;
 export type SlowdownKind = (typeof SLOWDOWN_KINDS)[number];
 
+export const COPY_KINDS = [
+  'dropping-link',
+  'other-copies',
+  'outpaced-learner',
+  'write-burst',
+  'narrow-uplinks',
+] as const;
+export type CopyKind = (typeof COPY_KINDS)[number];
+
 export interface SlownessSetup {
   readonly seed: number;
   readonly voters: number;
@@ -29,7 +38,7 @@ export interface SlownessSetup {
 }
 
 export interface Round extends PlannedRound {
-  readonly kind: SlowdownKind;
+  readonly kind: SlowdownKind | CopyKind;
 }
 
 export interface SlownessPlan {
@@ -38,6 +47,8 @@ export interface SlownessPlan {
 }
 
 const ROUNDS = 3;
+/** The share of the runs that have one round with copies over narrow links, in place of the slowdowns. */
+const WITH_COPIES = 1 / 3;
 
 export function slownessPlanOf(seed: number): SlownessPlan {
   const random = Random.of(seed, 'slowness');
@@ -47,6 +58,8 @@ export function slownessPlanOf(seed: number): SlownessPlan {
     leases: random.pick([50, 1_000]),
     putEveryMs: random.pick([100, 250, 1_000]),
   };
+  if (Random.of(seed, 'copies').chance(WITH_COPIES))
+    return { setup: { ...setup, leases: 50 }, faults: [{ at: 0, seed: random.word(), kind: random.pick(COPY_KINDS) }] };
   const kinds = random.shuffled([...SLOWDOWN_KINDS]).slice(0, ROUNDS);
   // It comes last, since it uses up the handovers that the cluster allows itself in ten minutes.
   kinds.sort((a, b) => Number(a === 'every-leader-disk') - Number(b === 'every-leader-disk'));

@@ -1,6 +1,6 @@
 /**
  * A run of whole servers in which disks and links are slow for several lease TTLs, and some leaders crash. Clients write,
- * read and renew leases throughout. A standby is ready, so that a wrong verdict would replace a voter.
+ * read and renew leases throughout. Some runs instead copy the data over narrow links. A standby is ready, so that a wrong verdict would replace a voter.
  */
 
 import { expectTolerance } from '../guarantees/tolerance.js';
@@ -9,7 +9,8 @@ import type { Machine } from '../machines/machine.js';
 import { FleetSite, type Totals } from '../runs/site.js';
 import { eachRound, simulatorOf, traceServers } from '../runs/steps.js';
 import { Clients } from './clients.js';
-import { type Round, type SlownessPlan, slownessPlanOf } from './plan.js';
+import { copyOverNarrowLinks, isCopyKind } from './copies.js';
+import { type Round, type SlowdownKind, type SlownessPlan, slownessPlanOf } from './plan.js';
 import { checkHasLeader, checkReactions } from './reactions.js';
 import { machinesIn, restoreSpeed, SLOWDOWN_MS, SLOWDOWNS } from './slowdowns.js';
 
@@ -33,7 +34,7 @@ class Site extends FleetSite<SlownessPlan> {
   }
 }
 
-export const simulator = simulatorOf(slownessPlanOf, Site, [traceServers, bootstrap, eachRound(slowDown), countCalls]);
+export const simulator = simulatorOf(slownessPlanOf, Site, [traceServers, bootstrap, eachRound(playRound), countCalls]);
 
 async function bootstrap({ clients, fleet }: Site): Promise<void> {
   fleet.add(1);
@@ -44,7 +45,11 @@ async function bootstrap({ clients, fleet }: Site): Promise<void> {
   await fleet.run(CALM_MS);
 }
 
-async function slowDown(site: Site, { kind }: Round): Promise<void> {
+function playRound(site: Site, { kind }: Round): Promise<void> {
+  return isCopyKind(kind) ? copyOverNarrowLinks(site, kind) : slowDown(site, kind);
+}
+
+async function slowDown(site: Site, kind: SlowdownKind): Promise<void> {
   const { clients, fleet, random } = site;
   const slowdown = SLOWDOWNS[kind];
   const leader = fleet.leader as Machine;

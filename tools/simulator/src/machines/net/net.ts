@@ -8,6 +8,7 @@ import type { VirtualClock } from '../../virtual-clock.js';
 import { settled } from '../virtual-globals.js';
 import type { VirtualProcess } from '../virtual-process.js';
 import { Line, type LineEnd } from './line.js';
+import type { Link } from './link.js';
 import { VirtualSocket } from './virtual-socket.js';
 
 /** Names in this domain are looked up. Any other is that of a host. */
@@ -49,6 +50,8 @@ export type Lag = (sender: LineEnd) => number;
 
 export class Net {
   readonly lags = new Set<Lag>();
+  /** Data crosses the first of these that carries it, and no other. */
+  readonly links: Link[] = [];
   /** By address: chooses the name of a host for each dial. */
   readonly balancers = new Map<string, () => string>();
   /** Hosts with power, by their names. */
@@ -170,6 +173,10 @@ export class Net {
     for (const end of this.endsOf((process) => process.host === host)) {
       for (const side of [end, end.other]) this.deliver(side.process, () => side.hangUp());
     }
+  }
+
+  linkOf({ process, other }: LineEnd): Link | undefined {
+    return this.links.find(({ carries }) => carries(process.host, other.process.host));
   }
 
   latencyOf(sender: LineEnd): number {

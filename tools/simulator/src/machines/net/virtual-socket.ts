@@ -25,6 +25,11 @@ export class VirtualSocket extends Duplex {
     this.remoteAddress = remoteAddress;
   }
 
+  /** Counts only where a message may arrive in parts. */
+  get bytesRead(): number {
+    return this.line?.partialBytes ?? 0;
+  }
+
   open(line: LineEnd): void {
     if (this.destroyed) {
       line.close();
