@@ -22,12 +22,13 @@ describe("the leader's history of its members' health", () => {
     expect(history.get(1)).toMatchObject({ quietSinceMs: 900, silentSinceMs: 900, falls: [900] });
   });
 
-  it("does not count the wait behind another member's snapshot as a stall, while that one advances", () => {
+  it("does not count the wait behind another member's snapshot as a stall", () => {
     const history = new HealthHistory(1000);
     const empty = (id: number, answers: boolean): Observation => ({
       ...sees(id, answers),
       replication: 'probe',
       match: 0,
+      waitsForId: id === 1 ? 0 : 1,
     });
     const observe = (sentBytes: number, nowMs: number): void => {
       const fed: Observation = { ...empty(1, true), replication: 'snapshot', snapshot: { sentBytes, totalBytes: 9 } };
@@ -36,7 +37,7 @@ describe("the leader's history of its members' health", () => {
     observe(1, 0);
     observe(2, 1000);
     observe(2, 2000);
-    expect([1, 2, 3].map((id) => history.get(id)?.progressAtMs)).toEqual([1000, 1000, 0]);
+    expect([1, 2, 3].map((id) => history.get(id)?.progressAtMs)).toEqual([1000, 2000, 0]);
   });
 
   it('counts a member that was unreachable from the first observation as down, but not as flapping', () => {

@@ -50,6 +50,8 @@ class ScriptedNode extends EventEmitter {
     this.emit('leader-change');
   }
 
+  prioritizeLearners(): void {}
+
   reportFault(fault: number): void {
     this.fault = fault;
   }

@@ -140,7 +140,7 @@ describe('the rate of learners', () => {
     source.raw.state = StateType.Follower;
     for (const [told, rate] of [
       [2_000_000, 2_000_000],
-      [1, LEAST],
+      [1, 64 * 1024],
       [2 * MOST, MOST],
     ] as const) {
       source.limiter.follow(told);

@@ -16,8 +16,9 @@ it('retries a snapshot as soon as the fault of its peer ends, once for each stre
   expect(waitsAfterFault()).toBe(false);
 });
 
-it('names the last cause from the second failure in a row, until a snapshot succeeds', () => {
+it('names the last cause from the third failure in a row, until a snapshot succeeds', () => {
   const backoff = new SnapshotBackoff();
+  backoff.failed(PEER, 'restarted');
   backoff.failed(PEER, 'restarted');
   expect(backoff.repeatedFailure(PEER)).toBeNull();
   backoff.failed(PEER, 'disk full');

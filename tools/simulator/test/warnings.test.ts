@@ -133,7 +133,7 @@ test('a copy that keeps failing is reported with its cause, until one succeeds',
 
 test.each([
   { crashes: 1, codes: [] },
-  { crashes: 8, codes: ['copy-failing', 'stalled'] },
+  { crashes: 8, codes: ['copy-failing'] },
 ])(
   'a slow copy that is interrupted $crashes times has the problems $codes, and none when it ends',
   ({ crashes, codes }) =>

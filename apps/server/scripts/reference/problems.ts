@@ -51,7 +51,7 @@ const MEANINGS: Record<Code, string> = {
   stalled:
     'The leader raises this alarm if a learner or reader [makes no progress](ladder.md#a-learner-that-makes-no-progress) for `learnerStall`, or if a voter is `not-acknowledging`.',
   'copy-failing':
-    'At least two copies of the data to a member have failed in a row. The text has the cause of the last failure. The problem is not listed while a copy is under way.',
+    'At least three copies of the data to a member have failed in a row. The text has the cause of the last failure. The problem ends when a copy succeeds.',
   'never-started':
     'The leader raises this alarm if a new member has not started within `learnerStall`. The text has the error of the connection.',
   'cannot-write': "The leader raises this alarm if a member's disk hangs, fails or is full.",

@@ -80,7 +80,7 @@ export class LearnerLimiter {
 
   /** For a voter that sends a snapshot on the leader's behalf: the leader sets the rate. */
   follow(bytesPerSecond: number): void {
-    this.#rate = this.#bounded(bytesPerSecond);
+    this.#rate = Math.min(this.limits.learnerBytesPerSecond, Math.max(MIN_SHARE_RATE, bytesPerSecond));
   }
 
   /** Counts sent bytes; returns the wait before more may be sent, in milliseconds. */

@@ -23,7 +23,7 @@ export interface PeerProgress {
   readonly pendingSnapshot: number;
   /** Progress of that snapshot; null if none is being sent. */
   readonly snapshot: SnapshotProgress | null;
-  /** Why its last snapshot failed, if several in a row have failed and none is under way; else null. */
+  /** Why its last snapshot failed, if three in a row have failed, until one succeeds; else null. */
   readonly snapshotFailure?: string | null;
   /** How many of its snapshots have failed since the last one succeeded. */
   readonly failedSnapshots?: number;

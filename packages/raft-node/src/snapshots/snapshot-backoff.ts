@@ -1,6 +1,8 @@
 /** Spaces out the snapshots for a peer after failures in a row: each attempt may read and send the whole state. */
 
 const MAX_WAIT_TICKS = 100;
+/** One outage or restart of a peer may fail two snapshots: that of a follower, and the leader's own after it. */
+const USUAL_FAILURES = 2;
 
 interface Streak {
   failures: number;
@@ -26,10 +28,10 @@ export class SnapshotBackoff {
     return this.#peers.get(peer)?.failures ?? 0;
   }
 
-  /** The cause of the last failure, if there were several in a row. A single one is normal when a peer restarts. */
+  /** The cause of the last failure, if there were more than usual in a row. */
   repeatedFailure(peer: number): string | null {
     const streak = this.#peers.get(peer);
-    return streak !== undefined && streak.failures > 1 ? streak.cause : null;
+    return streak !== undefined && streak.failures > USUAL_FAILURES ? streak.cause : null;
   }
 
   /** The first failure is retried at once. */

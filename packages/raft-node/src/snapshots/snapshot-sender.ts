@@ -137,9 +137,8 @@ export class SnapshotSender {
     return this.#backoff.failures(to);
   }
 
-  /** Null while a snapshot is under way: that one is not judged by the earlier ones. */
   repeatedFailure(to: number): string | null {
-    return (this.#streams.get(to)?.sentBytes ?? 0) > 0 ? null : this.#backoff.repeatedFailure(to);
+    return this.#backoff.repeatedFailure(to);
   }
 
   /** The peer whose snapshot must end before this one's begins; 0 for none. */

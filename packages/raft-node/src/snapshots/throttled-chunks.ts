@@ -2,6 +2,9 @@
 import type { Clock } from '../contracts/clock.js';
 import type { SnapshotPace } from './stream-snapshot.js';
 
+/** Progress shows after each piece. On a narrow link, a whole chunk could take so long that the copy looks stalled. */
+const PIECE_BYTES = 256 * 1024;
+
 export async function* paced(
   chunks: AsyncIterable<Uint8Array>,
   pace: SnapshotPace,
@@ -9,9 +12,12 @@ export async function* paced(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
-    yield chunk;
-    const waitMs = pace.sent(chunk.length);
-    if (waitMs > 0 && !signal.aborted) await wait(waitMs, clock, signal);
+    for (let offset = 0; offset < chunk.length; offset += PIECE_BYTES) {
+      const piece = chunk.subarray(offset, offset + PIECE_BYTES);
+      yield piece;
+      const waitMs = pace.sent(piece.length);
+      if (waitMs > 0 && !signal.aborted) await wait(waitMs, clock, signal);
+    }
   }
 }
 

@@ -93,7 +93,7 @@ export class LineEnd {
     const link = this.net.linkOf(this);
     while (this.isHeard && this.unsent.length > 0) {
       const { arrival, bytes } = this.unsent.shift() as Segment;
-      this.deliver(arrival, link?.enqueue(bytes, clock.now) ?? 0);
+      this.deliver(arrival, link?.enqueue(this, bytes, clock.now) ?? 0);
       if (link !== undefined && link.hasRoomAtMs > clock.now && this.unsent.length > 0) {
         clock.at(link.hasRoomAtMs, () => this.sendUnsent());
         return;

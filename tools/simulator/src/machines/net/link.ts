@@ -15,6 +15,8 @@ export class Link {
   carriedBytes = 0;
   /** When the queue is empty. */
   private freeAtMs = 0;
+  /** The connection that last sent much. Its own losses cost it little, since later packets reveal them at once. */
+  private filler: object | null = null;
 
   constructor(
     /** Whether data from one host to another crosses this link. */
@@ -30,8 +32,9 @@ export class Link {
   }
 
   /** Adds a segment to the queue, and returns the time until it has crossed. */
-  enqueue(bytes: number, nowMs: number): number {
-    const isLost = nowMs < this.hasRoomAtMs && this.random.chance(LOSS);
+  enqueue(sender: object, bytes: number, nowMs: number): number {
+    if (bytes >= SEGMENT_BYTES / 2) this.filler = sender;
+    const isLost = sender !== this.filler && nowMs < this.hasRoomAtMs && this.random.chance(LOSS);
     this.carriedBytes += bytes;
     this.freeAtMs = Math.max(this.freeAtMs, nowMs) + (1000 * bytes) / this.bytesPerSecond;
     // The sender notices a loss after a round trip, and the second attempt waits in the queue too.
