@@ -55,6 +55,11 @@ describe('a learner', () => {
     expect(first).toBe(STALL_S + 1);
   });
 
+  it('is stalled if it falls behind by few entries that are large', () => {
+    const see = (second: number) => ({ match: 1 + second, lastIndex: 10 + second * 2, lagBytes: (9 + second) * 1e6 });
+    expect(stalledAt(600, see)).toContain(STALL_S + 10);
+  });
+
   it('is stalled if it gains between bursts of writes, and loses more in them', () => {
     const written = (second: number) => 24_000 * Math.floor(second / 120) + 400 * Math.min(second % 120, 60);
     const see = (second: number) => ({ match: 1 + second * 100, lastIndex: 5_000 + written(second) });

@@ -5,6 +5,7 @@
 import type { KeptData } from '@understudy/cluster/internal/directory';
 import { ClusterError, type LocalMember, type TimeLimit } from '@understudy/cluster/internal/machine';
 import {
+  hasLeft,
   isLearner,
   type MemberRecord,
   type ProtocolRange,
@@ -15,6 +16,7 @@ import {
 import type { Problem } from '@understudy/membership';
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
 import { AlarmAction, AlarmType, etcdErrors, type ResponseHeader, RpcError, StatusCode } from '@understudy/protocol';
+import { isMember } from '@understudy/raft-core';
 import type { RaftNode } from '@understudy/raft-node';
 import type { Call } from '@understudy/rpc-server';
 import {
@@ -151,6 +153,11 @@ export class Member extends ReleasedMember implements LocalMember {
   /** The state is empty, and the log does not go back far enough to rebuild it. */
   get isStateLost(): boolean {
     return this.state.applied.index === 0 && this.node.status().stateLost;
+  }
+
+  /** A new member's state is empty, or is a past one that the log rebuilds, until it has applied its own addition. */
+  get lacksData(): boolean {
+    return !isMember(this.state.confState, this.id) && !hasLeft(this.id, this.state) && !this.isStateLost;
   }
 
   /** The state has corruption that is not repaired, or is lost. */

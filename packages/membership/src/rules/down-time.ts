@@ -92,9 +92,9 @@ export function fallsBehind(member: MemberView, policy: Policy, nowMs: number): 
   return nowMs >= stallDueAt(member, policy) && nowMs < (storesUntil(member, policy) ?? nowMs);
 }
 
-/** When a learner or reader will have made no progress for `learnerStallMs`; never while it is close to the leader. */
+/** When a learner or reader will have made no progress for `learnerStallMs`; never while it keeps up with the leader. */
 export function stallDueAt(member: MemberView, policy: Policy): number {
-  if (member.track.closeSinceMs !== null) return Number.POSITIVE_INFINITY;
+  if (member.track.closeSinceMs !== null && member.track.behind === undefined) return Number.POSITIVE_INFINITY;
   return Math.max(member.track.progressAtMs, member.addedAtMs) + policy.learnerStallMs;
 }
 

@@ -12,6 +12,8 @@ import { trackProgress } from './progress.js';
 
 /** How many outages are kept. */
 const FALLS_KEPT = 8;
+/** A close member whose rounds take longer than this must show progress. */
+const KEEPS_UP_MS = 2_000;
 
 export interface MemberHealth {
   /** The time of the last observation. */
@@ -35,10 +37,10 @@ export interface MemberHealth {
    */
   readonly closeSinceMs: number | null;
   /**
-   * When the member was last seen making progress, or within `promoteMaxLag`. A learner without progress is stalled.
+   * When the member was last seen making progress, or keeping up. A learner without progress is stalled.
    */
   readonly progressAtMs: number;
-  /** How the member has fared since it was last within `promoteMaxLag`; missing while it is, or waits for its snapshot. */
+  /** How the member has fared since it last kept up; missing while it does, or waits for its snapshot. */
   readonly behind?:
     | {
         /** When it last made progress that cannot be taken back. `progressAtMs` returns to this after a setback. */
@@ -114,6 +116,10 @@ export function trackMember(
 ): MemberHealth {
   const answersSinceMs = observation.answers ? (previous?.answersSinceMs ?? nowMs) : null;
   const close = isClose(observation, context);
+  const round = trackRound(previous, observation, context.lastIndex, nowMs);
+  // A few entries may be large, so a member that is close may still fall behind.
+  const roundMs = Math.max(round.lastRoundMs ?? 0, nowMs - round.roundStartedAtMs);
+  const keepsUp = close && (roundMs <= KEEPS_UP_MS || observation.match >= context.lastIndex);
   const isQueued = observation.answers && (observation.waitsForId ?? 0) !== 0;
   return {
     lookedAtMs: nowMs,
@@ -122,10 +128,10 @@ export function trackMember(
     silentSinceMs: trackSilence(previous, answersSinceMs, context.stabilizationTimeMs, nowMs),
     falls: trackFalls(previous, observation, nowMs),
     closeSinceMs: close ? (previous?.closeSinceMs ?? nowMs) : null,
-    ...(previous === undefined || close || isQueued
+    ...(previous === undefined || keepsUp || isQueued
       ? { progressAtMs: nowMs }
       : trackProgress(previous, observation, context, nowMs)),
-    ...trackRound(previous, observation, context.lastIndex, nowMs),
+    ...round,
     writeRoundsMs: trackWriteRounds(previous, observation, nowMs),
     ...trackSlowness(previous, observation, context.lastIndex, nowMs),
     catchUp: trackCatchUp(previous, observation, context, nowMs),

@@ -3,10 +3,9 @@
  * so those allocate nothing while all is well.
  */
 import { ownFault } from '@understudy/cluster/internal/machine';
-import { hasLeft, type MemberRecord } from '@understudy/cluster/internal/tables';
+import type { MemberRecord } from '@understudy/cluster/internal/tables';
 import { AlarmType, type AuthState } from '@understudy/mvcc';
 import type { ConditionCode } from '@understudy/protocol/internal';
-import { isMember } from '@understudy/raft-core';
 import type { Member } from '../member.js';
 import { CLOSED_FOR_MIGRATION, isClosed } from '../migration-status.js';
 
@@ -14,7 +13,7 @@ export const ROOT = 'root';
 
 /** Each returns the reason that a probe gives, in etcd's words if it has any; null if the condition does not hold. */
 export const DETECTORS = {
-  'no-data': (member) => (lacksData(member) ? 'NO DATA YET' : null),
+  'no-data': (member) => (member.lacksData ? 'NO DATA YET' : null),
   'not-reader': (member) => (member.isReader ? null : 'NOT A READER'),
   'state-lost': (member) => (member.isStateLost ? corruptionText(member) : null),
   'state-corrupt': (member) => (isImpaired(member) ? corruptionText(member) : null),
@@ -31,12 +30,6 @@ export const DETECTORS = {
   'auth-pending': (member) => (awaitsRoot(member) ? 'AUTHENTICATION NOT ENABLED YET' : null),
   withheld: ({ findings }) => (findings.isWithheld() ? 'WRITES WITHHELD' : null),
 } satisfies Partial<Record<ConditionCode, (member: Member) => string | null>>;
-
-/** The state is empty, or is a past one that the log rebuilds, until the member has applied its own addition. */
-function lacksData(member: Member): boolean {
-  const { id, state } = member;
-  return !isMember(state.confState, id) && !hasLeft(id, state) && !member.isStateLost;
-}
 
 /** A member that lacks some records stays ready if no other member would serve its clients better. */
 function isImpaired({ state, findings }: Member): boolean {

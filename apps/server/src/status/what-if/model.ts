@@ -75,24 +75,25 @@ export function modelOf(view: ClusterView, basis: Basis): Model {
   return { ...view, ...basis, ...settled, members, standbys, lastId: 0 };
 }
 
-function catchUpOf(
-  view: ClusterView,
-  member: MemberView,
-  { copyMs, nowMs, policy }: Basis,
-): Pick<ModelMember, 'inSyncAtMs' | 'lacksEstimate' | 'track'> {
-  const { answers, match, recovering, replication, role, track } = member;
+type CatchUp = Pick<ModelMember, 'inSyncAtMs' | 'lacksEstimate' | 'track'>;
+
+function catchUpOf(view: ClusterView, member: MemberView, basis: Basis): CatchUp {
+  const { copyMs, nowMs, policy } = basis;
+  const { answers, match, recovering, replication, role, track, waitsForId } = member;
   const isClose = replication === 'replicate' && view.lastIndex - match <= policy.promoteMaxLag;
-  if (isClose && !recovering) return { track, inSyncAtMs: nowMs };
-  if (answers && role !== 'voter' && nowMs >= stallDueAt(member, policy)) {
+  const isRunningLearner = answers && role !== 'voter';
+  if (isClose && !recovering && !(isRunningLearner && track.behind)) return { track, inSyncAtMs: nowMs };
+  if (isRunningLearner && nowMs >= stallDueAt(member, policy)) {
     // One that stores entries goes on doing so.
     const storedAtMs = fallsBehind(member, policy, nowMs) ? Number.POSITIVE_INFINITY : null;
-    return {
-      track: { ...track, behind: track.behind && { ...track.behind, storedAtMs } },
-      inSyncAtMs: Number.POSITIVE_INFINITY,
-    };
+    const behind = track.behind && { ...track.behind, storedAtMs };
+    return { track: { ...track, behind }, inSyncAtMs: Number.POSITIVE_INFINITY };
   }
+  const awaited = view.members.find(({ id }) => id === waitsForId);
+  const waitMs = awaited ? (estimateCatchUpMs(view, awaited, policy) ?? copyMs) : 0;
   const leftMs = estimateCatchUpMs(view, member, policy);
-  return { track, inSyncAtMs: nowMs + (leftMs || copyMs), lacksEstimate: answers && leftMs === null };
+  const lacksEstimate = answers && (leftMs === null || (isClose && !recovering));
+  return { track, inSyncAtMs: nowMs + waitMs + (leftMs || copyMs), lacksEstimate };
 }
 
 /** The leader cannot ask it, so it may be unfit for more reasons than that link, and nothing may count on it. */
@@ -114,12 +115,11 @@ export function advanced(model: Model, nowMs: number): Model {
     // Each member keeps its pace. One that was never measured is assumed to be fast.
     const { slowForMs = 0, writeRoundsMs = [] } = member.track;
     const pace = { slowForMs, writeRoundsMs: writeRoundsMs.length > 0 ? writeRoundsMs : [0] };
+    const { behind, progressAtMs } = member.track;
+    if (!member.answers || member.inSyncAtMs === Number.POSITIVE_INFINITY)
+      return { ...now, track: member.answers ? { ...track, behind, progressAtMs, lastRoundMs: null } : track };
     // The observations between the two moments are left out: they would have seen progress, and short rounds.
-    const advances = member.answers && Number.isFinite(member.inSyncAtMs);
-    return {
-      ...now,
-      track: advances ? { ...track, ...pace, progressAtMs: nowMs, lastRoundMs: isInSync ? 0 : null } : track,
-    };
+    return { ...now, track: { ...track, ...pace, progressAtMs: nowMs, lastRoundMs: isInSync ? 0 : null } };
   });
   return { ...model, members, nowMs };
 }
