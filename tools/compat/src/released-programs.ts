@@ -52,6 +52,7 @@ export async function setUpPrograms(release: Release, chosen?: RegExp): Promise<
     tags: [{ name: 'campaign' }, { name: 'slow' }],
     testTimeout: 120_000,
     hookTimeout: 120_000,
+    expect: { poll: { timeout: 30_000 } },
     isolate: false,
   };
   const runner = { resolve, ssr: { resolve }, test };
