@@ -1,8 +1,8 @@
 /**
  * Sends snapshots to peers. The core requests one through the log reader, which returns `unavailable` while the state
  * machine prepares it. The MsgSnap that the core then sends becomes a stream, whose end is reported back to the core.
- * There is one stream per peer, and a few in all, beside those of urgent learners. An opened snapshot serves every peer that needs one while it is
- * fresh, and is always closed.
+ * There is one stream per peer, and a few in all, beside those of urgent learners. An opened snapshot serves every peer
+ * that needs one while it is fresh, and is always closed.
  */
 import type { ConfState, Message, Snapshot } from '@understudy/raft-core';
 import { hexId } from '../contracts/logger.js';
