@@ -5,6 +5,7 @@ import { learner, NOW_MS, planned, STEADY, silentFor, standby } from './views.js
 
 const FIVE = { activeSize: 5 };
 const FALLS = { falls: [NOW_MS - 30_000, NOW_MS - 20_000, NOW_MS - 10_000] };
+const JUST_BACK = { track: { ...STEADY, falls: [NOW_MS - 30_000] } };
 const DUE = silentFor(20_000);
 
 describe('the swap of a voter', () => {
@@ -32,6 +33,24 @@ describe('the swap of a voter', () => {
       { track: { ...STEADY, ...FALLS } },
       {},
       'flapping | n5 keeps becoming unreachable; n6 takes its place when it does so next',
+    ],
+    [
+      'is made at the next silence of one that flaps',
+      silentFor(1_000, FALLS),
+      {},
+      'swap 5 for 6 | swap: n6 becomes a voter in place of n5, since n5 keeps becoming unreachable',
+    ],
+    [
+      'is not made early with a learner that was unreachable too',
+      silentFor(1_000, FALLS),
+      JUST_BACK,
+      'flapping for 14s | n5 keeps becoming unreachable; n6 was unreachable too, and takes its place only after a full outage',
+    ],
+    [
+      'is made with that learner after a full outage',
+      silentFor(15_000, FALLS),
+      JUST_BACK,
+      'swap 5 for 6 | swap: n6 becomes a voter in place of n5, since n5 keeps becoming unreachable',
     ],
   ])('%s', (_, old, comer, fate) => {
     expect(fateOf(5, [...voters(5, { 5: old }), learner(6, comer)], FIVE)).toContain(fate);

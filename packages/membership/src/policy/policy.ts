@@ -105,6 +105,8 @@ export const POLICY_RANGES = {
   standbySyncIntervalMs: [100, HOUR_MS],
 } as const;
 
+export const DEFAULT_LEARNER_STALL_MS = 5 * MINUTE_MS;
+
 /** Fills in defaults and checks ranges and relations. */
 export function resolvePolicy(given: PolicySettings = {}, basis: PolicyBasis = DEFAULT_POLICY_BASIS): PolicyResult {
   const policy: Policy = {
@@ -118,7 +120,7 @@ export function resolvePolicy(given: PolicySettings = {}, basis: PolicyBasis = D
     maxReaders: given.maxReaders ?? 8,
     failoverAfterMs: given.failoverAfterMs ?? 15 * SECOND_MS,
     removeDelayMs: given.removeDelayMs ?? 30 * MINUTE_MS,
-    learnerStallMs: given.learnerStallMs ?? 5 * MINUTE_MS,
+    learnerStallMs: given.learnerStallMs ?? DEFAULT_LEARNER_STALL_MS,
     maxAutoRemovals: given.maxAutoRemovals ?? 1,
     removalWindowMs: given.removalWindowMs ?? 5 * MINUTE_MS,
     standbySyncIntervalMs: given.standbySyncIntervalMs ?? 5 * SECOND_MS,

@@ -13,10 +13,19 @@ const FLAPPING_FALLS = 3;
 const WINDOW_STABILIZATIONS = 6;
 const MIN_WINDOW_MS = 60_000;
 
+function windowOf({ stabilizationTimeMs }: Policy): number {
+  return Math.max(MIN_WINDOW_MS, stabilizationTimeMs * WINDOW_STABILIZATIONS);
+}
+
+/** Whether the member has had an outage within the window, and so may be about to flap too. */
+export function hasRecentOutage({ track }: MemberView, policy: Policy, nowMs: number): boolean {
+  return track.falls.some((fallMs) => nowMs - fallMs < windowOf(policy));
+}
+
 /** When the member stops counting as flapping if it has no further outage; null if it is not flapping. */
 export function flappingUntil({ track }: MemberView, policy: Policy, nowMs: number): number | null {
   if (track.falls.length < FLAPPING_FALLS) return null;
-  const windowMs = Math.max(MIN_WINDOW_MS, policy.stabilizationTimeMs * WINDOW_STABILIZATIONS);
+  const windowMs = windowOf(policy);
   let nextMs = nowMs;
   let inARow = 0;
   for (const fallMs of [...track.falls].reverse()) {

@@ -4,9 +4,9 @@
  * taken back when the snapshot fails or the lag grows again. So neither endless retries nor pauses between bursts of
  * writes hide a stall.
  */
+import { DEFAULT_LEARNER_STALL_MS } from '../policy/policy.js';
 import type { MemberHealth, MemberObservation, TrackContext } from './member-health.js';
 
-const DEFAULT_STALL_MS = 5 * 60_000;
 /** How many lags are kept of the last `learnerStallMs`. */
 const SAMPLES = 20;
 
@@ -20,7 +20,7 @@ type Progress = Pick<MemberHealth, 'progressAtMs' | 'behind'>;
 export function trackProgress(
   previous: MemberHealth,
   { answers, failedSnapshots = 0, lagBytes, match, replication, snapshot }: MemberObservation,
-  { lastIndex, learnerStallMs = DEFAULT_STALL_MS }: TrackContext,
+  { lastIndex, learnerStallMs = DEFAULT_LEARNER_STALL_MS }: TrackContext,
   nowMs: number,
 ): Progress {
   const before = previous.behind ?? { gainedAtMs: previous.progressAtMs, storedAtMs: null, failedSnapshots, lags: [] };

@@ -17,6 +17,7 @@ import { machinesIn, restoreSpeed, SLOWDOWN_MS, SLOWDOWNS } from './slowdowns.js
 const START_WITHIN_MS = 30_000;
 /** The time at full speed before and after each slowdown. */
 const CALM_MS = 10_000;
+const FLAPPING_MS = 60_000;
 
 class Site extends FleetSite<SlownessPlan> {
   readonly clients: Clients;
@@ -52,6 +53,8 @@ function playRound(site: Site, { kind }: Round): Promise<void> {
 async function slowDown(site: Site, kind: SlowdownKind): Promise<void> {
   const { clients, fleet, random } = site;
   const slowdown = SLOWDOWNS[kind];
+  // The spare may be a voter that an earlier round has made flap. It gets no vote until that is over.
+  if (slowdown.replaces === 'follower' && fleet.learners.length > 0) await fleet.run(FLAPPING_MS);
   const leader = fleet.leader as Machine;
   const voters = fleet.voters.map((name) => fleet.machine(name));
   const followers = random.shuffled(voters.filter((voter) => voter !== leader));
