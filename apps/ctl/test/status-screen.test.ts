@@ -35,6 +35,11 @@ function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<ClusterS
   ).lines.join('\n');
 }
 
+it('says for whose copy a learner waits', () => {
+  const members = [member(1, { isLeader: true }), member(5, { role: 'learner', replication: 'probe', waitsFor: 'n4' })];
+  expect(screenOf({ members })).toMatch(/n5 +learner +copies after n4/);
+});
+
 it('says of each machine how it is, and each cause once', () => {
   const silence = 'n2 (0000000000000002) has been unreachable for 9s';
   const screen = screenOf(

@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import type { EndedSnapshot } from '../src/index.js';
 import { emptyChunk, encodeSnapshotEnd, encodeSnapshotHeader } from '../src/snapshot-codec.js';
 import { createSnapshotHash } from '../src/snapshot-hash.js';
-import { bytes, closeMembers, eventually, type Member, member, pair, text } from './cluster.js';
+import { bytes, CLUSTER_ID, closeMembers, eventually, type Member, member, pair, text } from './cluster.js';
 import { RawPeer } from './raw-peer.js';
 
 afterEach(closeMembers);
@@ -64,6 +64,22 @@ test('a buffer that is still queued in the socket is not overwritten', async () 
   });
   await one.transport.sendSnapshot(2, bytes('h'), chunks, never());
   expect(hash.digest('hex')).toBe(expected.digest('hex'));
+});
+
+test('a stream ends at once when its receiver greets from a later process', async () => {
+  const [one, two] = await pair({}, { options: { snapshotWindowBytes: MIB } });
+  let isReceiving = false;
+  two.recorder.receive = () => {
+    isReceiving = true;
+    return new Promise(() => {});
+  };
+  const sent = one.transport.sendSnapshot(2, bytes('h'), source(100, MIB), never());
+  await eventually(() => isReceiving);
+  const identity = { clusterId: CLUSTER_ID, memberId: 2, directoryId: 'dir-2', bootCount: 2 };
+  const restarted = await member(2, { deps: { identity } });
+  one.transport.setPeers([restarted.address]);
+  restarted.transport.setPeers([one.address]);
+  await expect(sent).rejects.toThrow('the peer has restarted');
 });
 
 test('a sender waits for a receiver that does not read', async () => {

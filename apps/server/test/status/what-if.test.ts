@@ -118,6 +118,25 @@ describe('if machines fail', () => {
     expect(steps[2]).toMatchObject({ type: 'election', afterMs, text: expect.stringMatching(text) });
   });
 
+  it('the times after a copy without an estimate are unknown', () => {
+    const learner = member(104, {
+      role: 'learner',
+      origin: 'automation',
+      promotion: 'auto',
+      replication: 'snapshot',
+      match: 0,
+    });
+    const { steps } = played(model({ members: [...[101, 102, 103].map((id) => member(id)), learner], standbys: [] }), [
+      'n103',
+    ]);
+    expect(steps.filter(({ isTimeUnknown }) => isTimeUnknown).map(({ type }) => type)).toEqual([
+      'in-sync',
+      'swap',
+      'remove',
+    ]);
+    expect(summaryOf(steps)).toContain('is 1 after an unknown time');
+  });
+
   it("a standby takes the leader's place, at the times of the policy", () => {
     const timeline = played(model(), ['n101']);
     expect(brief(timeline)).toEqual([

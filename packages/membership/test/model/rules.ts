@@ -311,6 +311,8 @@ function isComing({ view, policy, nowMs }: Case, member: MemberView): boolean {
   const isSlow = lastRoundMs === null || lastRoundMs > view.electionTimeoutMs;
   const stillMs = closeSinceMs === null ? nowMs - Math.max(progressAtMs, member.addedAtMs) : nowMs - closeSinceMs;
   if ((closeSinceMs === null || isSlow) && stillMs >= policy.learnerStallMs) return false;
+  // Even within the limit of lag, only a shrinking lag is progress.
+  if (member.track.behind && nowMs - Math.max(progressAtMs, member.addedAtMs) >= policy.learnerStallMs) return false;
   const beginsMs = member.started ? 0 : 10 * view.electionTimeoutMs;
   return quietFor(member, nowMs) < policy.failoverAfterMs + beginsMs;
 }

@@ -1,0 +1,24 @@
+import { type Message, type RawNode, StateType } from '@understudy/raft-core';
+import { expect, it } from 'vitest';
+import { CopyPriorities } from '../src/learners/copy-priorities.js';
+
+it('only a probe of a peer that is an election timeout behind loses its entries', () => {
+  const progress = [
+    { id: 2, match: 3, state: 'probe' },
+    { id: 3, match: 3, state: 'replicate' },
+    { id: 4, match: 50, state: 'probe' },
+  ];
+  const raw = { state: StateType.Leader, commitIndex: 50, status: () => ({ progress }) } as unknown as RawNode;
+  const timing = { electionTimeoutMs: 1000, electionTicks: 10 };
+  const priorities = new CopyPriorities({ raw, learners: () => [], isLive: () => true }, timing);
+  const entriesSent = (): number[] =>
+    progress.map(({ id }) => {
+      const append = { to: id, entries: [{}] } as unknown as Message;
+      priorities.trimProbe(append);
+      return append.entries.length;
+    });
+  for (let tick = 0; tick < 10; tick++) priorities.tick();
+  expect(entriesSent()).toEqual([1, 1, 1]);
+  priorities.tick();
+  expect(entriesSent()).toEqual([0, 1, 1]);
+});
