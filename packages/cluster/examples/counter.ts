@@ -21,6 +21,7 @@ const replica = await startReplica({
   peers: ['http://127.0.0.1:7001', 'http://127.0.0.1:7002', 'http://127.0.0.1:7003'],
   secret: 'use your own secret here',
 });
+process.on('SIGTERM', () => replica.stop().then(() => process.exit()));
 await replica.ready();
 
 console.log('Type a number to add it, or "get".');

@@ -45,6 +45,15 @@ it('a small change is saved once the last save was a small share of the time', a
   expect([4000, 1000].map((ms) => vi.advanceTimersByTime(ms) && state.isFlushDue())).toEqual([false, true]);
 });
 
+it('saves are a second apart for each 20 kB', async () => {
+  fakeClock();
+  const { state, add } = await open();
+  add('x'.repeat(1_000_000));
+  await promisify(state.flush).call(state);
+  add('x');
+  expect([49_000, 2000].map((ms) => vi.advanceTimersByTime(ms) && state.isFlushDue())).toEqual([false, true]);
+});
+
 it('a state in memory is saved when the log has grown by its size', async () => {
   fakeClock();
   const { state, add } = await open();

@@ -46,6 +46,21 @@ it('digests of different code are not compared', () => {
   expect(round(new Comparison(), 'baa', (id) => ({ isExact: id === 1 }))).toBe('');
 });
 
+it.each([
+  ['baa', '211', '1 outvoted', true],
+  ['bba', '221', '3 differs', true],
+  ['bba', '121', '3 differs', true],
+  ['abc', '221', '1 differs, 2 differs, 3 differs', true],
+  ['aaab', '2111', '4 outvoted', false],
+  ['aaab', '1111', '4 outvoted', false],
+  ['aaa', '321', '', false],
+])('the hashes %s of the versions %s end with "%s"', (hashes, versions, verdicts, spansVersions) => {
+  const comparison = new Comparison();
+  const digestOf = (id: number) => ({ basis: String(id), anyCode: { basis: '', version: Number(versions[id - 1]) } });
+  expect(round(comparison, hashes, digestOf)).toBe(verdicts);
+  expect(comparison.differing.some((one) => one.spansVersions)).toBe(spansVersions);
+});
+
 it('a late or repeated report is no vote', () => {
   const comparison = new Comparison();
   round(comparison, 'ab-');

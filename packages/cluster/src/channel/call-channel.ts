@@ -1,9 +1,10 @@
 /** Calls that one replica sends to the leader. Each is sent at most once. A result travels as a structured clone. */
 
-import { deserialize, serialize } from 'node:v8';
+import { deserialize } from 'node:v8';
 import { withTimeout } from '@understudy/waiting';
 import type { Dial } from '../net/dial.js';
 import { ClusterError } from '../runtime/errors.js';
+import { encodeClone } from '../state/clone-format.js';
 import { Channel, MAX_PAYLOAD_BYTES, OTHER_SECRET } from './channel.js';
 import { toClusterError } from './to-cluster-error.js';
 
@@ -115,7 +116,7 @@ export function serveCalls<Request>(
 }
 
 function encodeResult(result: unknown): Uint8Array {
-  const bytes = serialize(result);
+  const bytes = encodeClone(result);
   if (bytes.length <= MAX_PAYLOAD_BYTES) return bytes;
   throw new ClusterError(
     'too-large',

@@ -9,7 +9,7 @@ import type { ClusterMember } from '../member/start-member.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import type { ComparisonStep } from '../state/comparison.js';
 import type { ReplicaState } from '../state/contracts.js';
-import { lacksVersion7 } from '../state/deployed-code.js';
+import { lacksVersion7, lacksVersion8, unsettledFields } from '../state/deployed-code.js';
 import { encodeComparison } from '../state/entries.js';
 import type { PartialDigest } from '../state/typed/digest.js';
 import { hashOf } from '../state/values.js';
@@ -23,6 +23,8 @@ const MAX_SHARE = 0.01;
 const MAX_SHARE_OF_PARTS = 0.1;
 /** A follower asks for the next part itself after this long, since the leader's state may be smaller. */
 const FOLLOWER_WAITS_HEARTBEATS = 5;
+/** A rollout waits for a round that begins this share of the pause after the start, when the code has applied commands. */
+const PROBATION_SHARE = 0.5;
 const SUSPENDED_MS = 3_600_000;
 
 type Member = ClusterMember<ClusterStateMachine, RaftNode>;
@@ -36,6 +38,14 @@ export class DigestRounds {
   #stepMs = 0;
   #isProposing = false;
   #partial: PartialDigest | null = null;
+  /** The running digest is comparable with those of other code. */
+  #isForAnyCode = false;
+  /** Rounds from this time on count for a rollout. */
+  #probationEndsAtMs = Number.POSITIVE_INFINITY;
+  /** The first round that counts; 0 if there was none. */
+  #firstCountedIndex = 0;
+  /** The rounds that count, and have this member's report. */
+  #countedReports = 0;
   #failure: string | null = null;
   #suspendedUntilMs = 0;
 
@@ -46,6 +56,7 @@ export class DigestRounds {
 
   /** To be called once the member has caught up: older rounds are over, and would only slow down a replay. */
   takePart(): void {
+    this.#probationEndsAtMs = performance.now() + PROBATION_SHARE * this.#usualPauseMs;
     this.#member.state
       .on('compare', () => this.#step(() => this.#begin()))
       .on('next-part', () => this.#step(() => this.#addPart()))
@@ -55,14 +66,26 @@ export class DigestRounds {
   }
 
   tick(): void {
-    const step =
-      this.#partial === null ? this.#isRoundDue && ({ kind: 'begin' } as const) : this.#isPartDue && 'next-part';
-    if (step === false || this.#isProposing) return;
-    this.#stepAtMs = performance.now();
-    this.#isProposing = true;
-    void this.#propose(step).then(() => {
-      this.#isProposing = false;
-    });
+    if (this.#partial === null ? this.#isRoundDue : this.#isPartDue)
+      this.#proposeStep(this.#partial === null ? { kind: 'begin' } : 'next-part');
+  }
+
+  /**
+   * For a rollout, which calls this until it returns null. Otherwise it returns why this member has yet to be compared
+   * since its start. It begins a round if none is running, since the leader begins none for an idle state.
+   */
+  requestRound(): string | null {
+    const { id, state } = this.#member;
+    const ids = state.members.list().flatMap((member) => (member.protocol === null ? [] : member.id));
+    if (this.#method !== 'digest' || ids.length < 2 || !this.#allHaveVersion8 || this.whyNotCompared() !== null)
+      return null;
+    // The second round ends the first, even if a member is down.
+    if (this.#countedReports > 1) return null;
+    if (this.#countedReports > 0 && state.comparison.hasResultFor(id, this.#firstCountedIndex, ids)) return null;
+    const dueAtMs = this.#firstCountedIndex === 0 ? this.#probationEndsAtMs : this.#stepAtMs + this.#usualPauseMs;
+    if (performance.now() >= dueAtMs && state.confState.votersOutgoing.length === 0)
+      this.#proposeStep({ kind: 'begin' });
+    return "no voter may stop yet: this member's state has not been compared with the others since its start";
   }
 
   /** Null if this member computes digests, or its state has none. */
@@ -86,6 +109,14 @@ export class DigestRounds {
   get #hasEarlierRelease(): boolean {
     const { typed, members } = this.#member.state;
     return typed !== null && members.list().some(lacksVersion7);
+  }
+
+  get #allHaveVersion8(): boolean {
+    return !this.#member.state.members.list().some(lacksVersion8);
+  }
+
+  get #usualPauseMs(): number {
+    return Math.min(ROUND_MS, ROUND_HEARTBEATS * this.#config.heartbeatIntervalMs);
   }
 
   get #method(): Method | null {
@@ -116,9 +147,8 @@ export class DigestRounds {
   get #isRoundDue(): boolean {
     const { comparison, changedIndex, confState, members } = this.#member.state;
     if (!this.#member.node.isLeader || this.#method === null || confState.votersOutgoing.length > 0) return false;
-    const usualMs = Math.min(ROUND_MS, ROUND_HEARTBEATS * this.#config.heartbeatIntervalMs);
     const costMs = Math.max(this.#stepMs, this.#saveMs);
-    if (performance.now() - this.#stepAtMs < Math.max(usualMs, costMs / MAX_SHARE)) return false;
+    if (performance.now() - this.#stepAtMs < Math.max(this.#usualPauseMs, costMs / MAX_SHARE)) return false;
     if (this.#hasEarlierRelease || members.list().length === 1) return false;
     return changedIndex > comparison.index || comparison.isUnsettled;
   }
@@ -136,10 +166,14 @@ export class DigestRounds {
   }
 
   #begin(): void {
-    const { typed, readable } = this.#member.state;
+    const { typed, readable, members, comparison } = this.#member.state;
     const method = this.#method;
+    if (performance.now() >= this.#probationEndsAtMs) this.#firstCountedIndex ||= comparison.index;
     if (typed !== null) {
-      this.#partial = typed.beginDigest();
+      // This member's own fields may not be published yet. Its digest is then compared with no other.
+      const leftOut = new Set([...unsettledFields(members.list()), ...typed.unloggedFields]);
+      this.#isForAnyCode = this.#allHaveVersion8;
+      this.#partial = this.#isForAnyCode ? typed.beginDigest([...leftOut].sort()) : typed.beginDigestOfShape();
       this.#addPart();
     } else if (method !== null && this.#whySuspended() === null) {
       const cpuBefore = process.cpuUsage();
@@ -163,20 +197,39 @@ export class DigestRounds {
   #report(hash: string, typedBasis: string | false): void {
     const { id: memberId, state } = this.#member;
     const { index } = state.comparison;
+    const { version } = this.#config;
     const digest = {
       hash,
       isExact: this.#method === 'digest',
-      basis: JSON.stringify([this.#config.version, typedBasis]),
+      basis: JSON.stringify([version, typedBasis]),
+      ...(typedBasis && this.#isForAnyCode && { anyCode: { basis: typedBasis, version } }),
     };
+    const counts = this.#firstCountedIndex > 0;
     this.#failure = null;
-    queueMicrotask(() => void this.#propose({ kind: 'report', index, memberId, ...digest }));
+    queueMicrotask(async () => {
+      const isApplied = await this.#propose({ kind: 'report', index, memberId, ...digest });
+      if (isApplied && counts && state.comparison.index === index) this.#countedReports++;
+    });
   }
 
-  /** If the step is lost, the member takes part in the next round. */
-  async #propose(step: ComparisonStep | 'next-part'): Promise<void> {
-    await this.#member.node
-      .propose(encodeComparison(step))
-      .catch((err: unknown) => this.#config.logger.debug({ err }, 'a step of the comparison was lost'));
+  #proposeStep(step: ComparisonStep | 'next-part'): void {
+    if (this.#isProposing) return;
+    this.#stepAtMs = performance.now();
+    this.#isProposing = true;
+    void this.#propose(step).then(() => {
+      this.#isProposing = false;
+    });
+  }
+
+  /** Resolves with false if the step may be lost. The member then takes part in the next round. */
+  async #propose(step: ComparisonStep | 'next-part'): Promise<boolean> {
+    try {
+      await this.#member.node.propose(encodeComparison(step));
+      return true;
+    } catch (err) {
+      this.#config.logger.debug({ err }, 'a step of the comparison was lost');
+      return false;
+    }
   }
 }
 

@@ -91,9 +91,11 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     state.on('members', () => void versions.advance(this.#hasJoined));
     start.tasks.every(config.heartbeatIntervalMs, () => {
       void versions.advance(this.#hasJoined);
+      versions.followFields();
       checks.tick();
     });
     void this.ended.then(() => {
+      versions.followFields();
       for (const channel of this.#channels) channel.close('the member has stopped');
     });
     member.setPeerCallHandler(async (body, from) => {
@@ -140,6 +142,11 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     const waitsFor = this.#whyShapeIsPending();
     if (waitsFor !== null) throw new ClusterError('unavailable', waitsFor);
     return state;
+  }
+
+  /** See `DigestRounds.requestRound`. */
+  requestComparison(): string | null {
+    return this.#checks.rounds.requestRound();
   }
 
   /** Resolves if this member leads, and its state has everything that earlier leaders acknowledged. */

@@ -23,7 +23,7 @@ export interface ReadOptions extends CallOptions {
 }
 
 export interface ReadyOptions extends CallOptions {
-  /** Also waits until the leader has confirmed that any one machine may stop. */
+  /** Also waits until this member's state has been compared, and the leader has confirmed that any one machine may stop. */
   readonly forRollout?: boolean;
 }
 

@@ -154,8 +154,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
   ready(options?: ReadyOptions): Promise<void> {
     let waitsFor: string | null = null;
     return this.#calls.retry({ ...options, timeoutMs: options?.timeoutMs ?? MAX_INTEGER }, true, async (leftMs) => {
-      waitsFor =
-        this.status().waitsFor ?? (options?.forRollout ? await this.#calls.whyNoVoterMayStop(leftMs, waitsFor) : null);
+      waitsFor = this.status().waitsFor ?? (options?.forRollout ? await this.#whyRolloutWaits(leftMs, waitsFor) : null);
       if (waitsFor !== null) throw new ClusterError('unavailable', waitsFor);
     });
   }
@@ -239,6 +238,13 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  /** The leader is asked last, so that its answer includes the verdict of the comparison. */
+  async #whyRolloutWaits(leftMs: number, lastReason: string | null): Promise<string | null> {
+    const { mode } = this.#machine;
+    const comparing = mode?.kind === 'peer' ? mode.requestComparison() : null;
+    return (await this.#calls.whyNoVoterMayStop(leftMs, lastReason)) ?? comparing;
   }
 
   async #proposeNamed(

@@ -3,8 +3,11 @@
 import type { RaftNode } from '@understudy/raft-node';
 import { nameById } from '../member/member-name.js';
 import type { ClusterMember } from '../member/start-member.js';
+import { whyClonesAreNotPortable } from '../state/clone-format.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
+import { codeVersionOf } from '../state/deployed-code.js';
 import { isBug } from '../state/typed/command-result.js';
+import { describePaths } from '../state/typed/shape.js';
 import { MAX_FIELDS } from '../state/typed/walk.js';
 import { DigestRounds } from './digest-rounds.js';
 import { FlawWatch } from './flaw-watch.js';
@@ -26,6 +29,7 @@ export class StateChecks {
   readonly #versions: Versions;
   /** When each warning last held, and when each command's bug was last logged. */
   readonly #seenAtMs = new Map<string, number>();
+  readonly #unknownFormat = whyClonesAreNotPortable();
   #loggedText: string | undefined;
   #isHandingOver = false;
 
@@ -36,6 +40,12 @@ export class StateChecks {
     this.#versions = versions;
     this.#config = config;
     if (member.state.typed !== null) member.state.typed.onThrow = (error, command) => this.#logBug(error, command);
+  }
+
+  /** Whether members of different versions certainly differ. */
+  get versionsDiffer(): boolean {
+    const { differing } = this.#member.state.comparison;
+    return differing.some(({ spansVersions }) => spansVersions) && this.#deployedVersions().length > 1;
   }
 
   tick(): void {
@@ -79,10 +89,30 @@ export class StateChecks {
     const effect = !isCertain
       ? 'The states may still be equal; give them a digest() to be sure'
       : outvoted.length === 0
-        ? 'No majority agrees, so all members go on serving'
+        ? `${this.versionsDiffer ? 'No member is outvoted' : 'No majority agrees'}, so all members go on serving`
         : `A majority agrees, so ${namesOf(outvoted)} must not serve or lead`;
-    const text = `${found}. ${effect}. See "Repair a difference" in the reference`;
+    const advice = this.versionsDiffer ? `${this.#adviseRollback()}. ` : '';
+    const text = `${found}. ${effect}. ${advice}See "Repair a difference" in the reference`;
     return { members: urlsOf(differing), outvoted: urlsOf(outvoted), agreedIndex, isCertain, text };
+  }
+
+  /** The versions of the members' code, the lowest first. */
+  #deployedVersions(): number[] {
+    const started = this.#member.state.members.list().filter(({ protocol }) => protocol !== null);
+    return [...new Set(started.map(codeVersionOf))].sort((one, other) => one - other);
+  }
+
+  #adviseRollback(): string {
+    const { state } = this.#member;
+    const versions = this.#deployedVersions();
+    const sides = versions.map((version) => {
+      const side = state.members
+        .list()
+        .filter((member) => member.protocol !== null && codeVersionOf(member) === version);
+      const names = side.map(({ id }) => nameById(state, id)).sort();
+      return `version ${version} on ${names.join(', ')}`;
+    });
+    return `The members run ${sides.join(' and ')}. Stop the deploy, and roll back to version ${versions[0]}`;
   }
 
   /** The warnings, each with its code for the log. */
@@ -101,8 +131,20 @@ export class StateChecks {
       'large-object':
         skipped && `${skipped} is not compared or checked, since it has over ${MAX_FIELDS} fields; use a Map`,
       'missing-fields': this.#versions.whyFieldsAreMissing(),
+      'incomplete-records': this.#whyRecordsSeemIncomplete(),
+      'unknown-format': this.#unknownFormat,
     };
     return Object.entries(texts).flatMap(([code, text]) => (text ? [[code, text]] : []));
+  }
+
+  /** The leader may run the former code, so each member also reports what the others have published. */
+  #whyRecordsSeemIncomplete(): string | null {
+    const { id: ownId, state } = this.#member;
+    const own = state.typed?.lacking ?? [];
+    const other = state.members.list().find(({ id, protocol }) => id !== ownId && protocol?.app?.lacks);
+    const [id, paths] = own.length > 0 ? [ownId, describePaths(own)] : [other?.id, other?.protocol?.app?.lacks];
+    if (id === undefined) return null;
+    return `the stored state lacks ${paths}, which initial has on ${nameById(state, id)} and which is not added automatically. If the code needs it, set it in migrate, at a version that is not in force yet`;
   }
 
   #flawsOf(memberIds: readonly number[]): { readonly text: string; readonly isHarmful: boolean }[] {

@@ -1,12 +1,12 @@
 /** What depends on the code that the members run: the version of the app's rules, and the fields of a typed state. */
 
-import { serialize } from 'node:v8';
 import type { RaftNode } from '@understudy/raft-node';
 import type { StandbyCode } from '../channel/standby-channel.js';
 import { nameById } from '../member/member-name.js';
 import type { ClusterMember } from '../member/start-member.js';
 import type { MemberRecord, ProtocolRange } from '../records/member-record.js';
 import { ClusterError } from '../runtime/errors.js';
+import { encodeClone } from '../state/clone-format.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import {
   allHaveShape,
@@ -21,6 +21,9 @@ import { olderCodeError } from '../state/older-code.js';
 import type { DefinedState, Reshape } from '../state/typed/defined-state.js';
 import { describePaths } from '../state/typed/shape.js';
 import type { ReplicaConfig } from './options.js';
+
+/** A member whose further fields are not published is not compared while it has them. */
+const MAX_PUBLISHED_FIELDS = 100;
 
 export class Versions {
   readonly #node: RaftNode;
@@ -42,6 +45,11 @@ export class Versions {
       ...(this.#needsReshape ? { version: appVersion, reshapesTo: version } : { version }),
       ...(commands && { commands }),
       ...(typed && { shape: typed.shape }),
+      fields: {
+        unlogged: typed?.unloggedFields.slice(0, MAX_PUBLISHED_FIELDS) ?? [],
+        dropped: typed?.fields.dropped.slice(0, MAX_PUBLISHED_FIELDS) ?? [],
+      },
+      ...(typed?.lacking.length && { lacks: describePaths(typed.lacking) }),
     };
   }
 
@@ -62,13 +70,24 @@ export class Versions {
     this.#isProposing = true;
     try {
       await this.#node.propose(entry, isRaise ? { leaderTerm: term } : {});
-      if (!isRaise) logger.info('the state has the fields of this code now');
-      else if (this.#state.appVersion === version)
+      if (isRaise && this.#state.appVersion === version)
         logger.info({ version }, 'all members run a new version, which is in force now');
     } catch (err) {
       logger.debug({ err }, 'could not change the version or the fields yet');
     }
     this.#isProposing = false;
+  }
+
+  /** To be called regularly. Logs the fields that were added or removed, and notes the end of a deploy. */
+  followFields(): void {
+    const { typed, members } = this.#state;
+    if (typed === null) return;
+    for (const { kind, path } of typed.fields.takeChanges()) {
+      const field = describePaths([path]);
+      const reason = kind === 'added' ? 'initial has it' : 'initial no longer has it';
+      this.#config.logger.info({ code: `field-${kind}`, field }, `${field} was ${kind}, since ${reason}`);
+    }
+    if (allHaveShape(members.list(), typed.shape)) typed.fields.onDeployed();
   }
 
   /** Calls wait for an entry that is about to come, since this code expects its effect. */
@@ -199,7 +218,7 @@ export class Versions {
     const { shape, fields } = typed;
     const removed = this.#removals(typed, version);
     const request: Reshape = { after: this.#state.applied.index, shape, version, added: fields.additions(), removed };
-    return encodeEntry(RESHAPE, serialize(request));
+    return encodeEntry(RESHAPE, encodeClone(request));
   }
 
   #describe(members: readonly MemberRecord[]): string {

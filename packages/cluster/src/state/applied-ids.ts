@@ -3,7 +3,8 @@
  * ids are kept decides what is applied, so it depends on their number alone: the size of a result may vary with Node.
  */
 
-import { deserialize, serialize } from 'node:v8';
+import { deserialize } from 'node:v8';
+import { encodeClone } from './clone-format.js';
 import { fitsJson } from './values.js';
 
 /** Part of the format: all members must forget an id at the same entry. */
@@ -93,12 +94,12 @@ export class AppliedIds {
   }
 }
 
-const UNDEFINED = serialize(undefined).toString('base64');
+const UNDEFINED = encodeClone(undefined).toString('base64');
 
 function encodeResult(result: unknown): Row[2] {
   if (result === undefined) return UNDEFINED;
   try {
-    const text = fitsJson(result) ? JSON.stringify(result) : serialize(result).toString('base64');
+    const text = fitsJson(result) ? JSON.stringify(result) : encodeClone(result).toString('base64');
     // One result must not displace all others.
     return text.length <= MAX_RESULT_CHARACTERS / 2 ? text : null;
   } catch {

@@ -9,6 +9,8 @@ export interface Digest {
   readonly isExact: boolean;
   /** Names the code that computed it. Other code may describe an equal state differently. */
   readonly basis: string;
+  /** Since cluster version 8, for a typed state: a basis that leaves the code out, and the option `version` of that code. */
+  readonly anyCode?: { readonly basis: string; readonly version: number };
 }
 
 interface Report extends Digest {
@@ -25,6 +27,8 @@ export interface Standing {
   readonly agreedIndex: number;
   /** `outvoted`: its exact digest differed from that of a majority of the voters. That holds until it agrees with one. */
   readonly verdict: 'agrees' | 'may-differ' | 'differs' | 'outvoted';
+  /** It differs from a member of another version, so a release may be the cause. */
+  readonly spansVersions?: boolean;
 }
 
 interface Round {
@@ -74,6 +78,11 @@ export class Comparison {
     return this.#standings.get(memberId)?.verdict === 'outvoted';
   }
 
+  /** Whether a round from `index` on has found the member equal, or has the reports of all `memberIds`. */
+  hasResultFor(memberId: number, index: number, memberIds: readonly number[]): boolean {
+    return (this.#standings.get(memberId)?.agreedIndex ?? 0) >= index || memberIds.every((id) => this.#hasReported(id));
+  }
+
   begin(index: number, voters: readonly number[]): void {
     this.#decide(true);
     this.#round = { index, voters, reports: [] };
@@ -81,11 +90,9 @@ export class Comparison {
 
   /** `memberIds` are those that are expected to report. */
   report(index: number, report: Report, memberIds: readonly number[]): void {
-    const { reports } = this.#round;
-    const hasReported = (id: number): boolean => reports.some(({ memberId }) => memberId === id);
-    if (index !== this.index || hasReported(report.memberId) || !memberIds.includes(report.memberId)) return;
-    reports.push(report);
-    this.#decide(memberIds.every(hasReported));
+    if (index !== this.index || this.#hasReported(report.memberId) || !memberIds.includes(report.memberId)) return;
+    this.#round.reports.push(report);
+    this.#decide(memberIds.every((id) => this.#hasReported(id)));
   }
 
   /** Forgets all other members. The last one, as after a recovery, differs from nobody. */
@@ -102,6 +109,10 @@ export class Comparison {
     return { round: this.#round, standings: [...this.#standings.values()] };
   }
 
+  #hasReported(id: number): boolean {
+    return this.#round.reports.some(({ memberId }) => memberId === id);
+  }
+
   /** Until the round `isOver`, a majority may still form. */
   #decide(isOver: boolean): void {
     for (const own of this.#round.reports) {
@@ -109,7 +120,8 @@ export class Comparison {
       const verdict = this.#verdictOn(own, isOver);
       if (verdict === null) continue;
       const agreedIndex = verdict === 'agrees' ? this.index : (this.#standings.get(memberId)?.agreedIndex ?? 0);
-      this.#standings.set(memberId, { memberId, agreedIndex, verdict });
+      const spansVersions = verdict !== 'agrees' && this.#spansVersions(own, verdict === 'outvoted');
+      this.#standings.set(memberId, { memberId, agreedIndex, verdict, ...(spansVersions && { spansVersions }) });
     }
   }
 
@@ -118,14 +130,32 @@ export class Comparison {
     const { voters } = this.#round;
     const reports = this.#comparableTo(own);
     const votes = reports.filter(({ memberId }) => voters.includes(memberId));
-    const majority = votes.find(({ hash }) => 2 * votes.filter((vote) => vote.hash === hash).length > voters.length);
-    if (majority?.hash === own.hash) return 'agrees';
-    if (majority !== undefined) return own.isExact ? 'outvoted' : 'may-differ';
+    const majorityOf = (some: readonly Report[]): Report | undefined =>
+      some.find(({ hash }) => 2 * some.filter((vote) => vote.hash === hash).length > voters.length);
+    if (majorityOf(votes)?.hash === own.hash) return 'agrees';
+    // Members of a higher version may share a bug, and this member may have the last right state.
+    if (majorityOf(votes.filter((vote) => versionOf(vote) <= versionOf(own))) !== undefined)
+      return own.isExact ? 'outvoted' : 'may-differ';
     if (!isOver || this.isOutvoted(own.memberId) || reports.every(({ hash }) => hash === own.hash)) return null;
     return own.isExact ? 'differs' : 'may-differ';
   }
 
-  #comparableTo(own: Report): Report[] {
-    return this.#round.reports.filter(({ basis, isExact }) => basis === own.basis && isExact === own.isExact);
+  /** If a member is outvoted, those of a higher version had no part in that. */
+  #spansVersions(own: Report, isOutvoted: boolean): boolean {
+    const versions = this.#comparableTo(own).flatMap((other) => (other.hash === own.hash ? [] : versionOf(other)));
+    return versions.some((version) => (isOutvoted ? version < versionOf(own) : version !== versionOf(own)));
   }
+
+  #comparableTo(own: Report): Report[] {
+    return this.#round.reports.filter((other) => basisOf(other) === basisOf(own) && other.isExact === own.isExact);
+  }
+}
+
+function basisOf({ anyCode, basis }: Digest): string {
+  return anyCode?.basis ?? basis;
+}
+
+/** Digests without `anyCode` are compared only within one version. */
+function versionOf({ anyCode }: Digest): number {
+  return anyCode?.version ?? 0;
 }

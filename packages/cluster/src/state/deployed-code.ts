@@ -23,6 +23,18 @@ export function lacksVersion7({ protocol }: MemberRecord): boolean {
   return protocol !== null && protocol.app?.shape === undefined;
 }
 
+/** Its release of this package compares only members with the same version and the same fields. */
+export function lacksVersion8({ protocol }: MemberRecord): boolean {
+  return protocol !== null && protocol.app?.fields === undefined;
+}
+
+/** The top-level fields in which correct members may differ: the log has not added them, or no member's code has them. */
+export function unsettledFields(members: Members): string[] {
+  const all = members.flatMap(({ protocol }) => protocol?.app?.fields ?? []);
+  const unused = all[0]?.dropped.filter((name) => all.every(({ dropped }) => dropped.includes(name))) ?? [];
+  return [...all.flatMap(({ unlogged }) => unlogged), ...unused];
+}
+
 export function allHaveShape(members: Members, shape: string): boolean {
   return members.every(({ protocol }) => protocol === null || protocol.app?.shape === shape);
 }

@@ -18,7 +18,7 @@ export class MissingCommandError extends ClusterError {
   constructor(name: string) {
     super(
       'invalid-argument',
-      `commands: this code lacks ${JSON.stringify(name)}, which the cluster has used; start code that has it. To retire a command, stop proposing it, let each member save with stop(), and then remove it and raise the version`,
+      `commands: this code lacks ${JSON.stringify(name)}, which the cluster has used; start code that has it. To retire a command, stop proposing it, let each member save with stop(), and then remove it and raise the version. During development, you can delete the directory instead`,
     );
   }
 }

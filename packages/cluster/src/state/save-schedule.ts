@@ -6,6 +6,8 @@
 /** The shares of the time for which saves may block the event loop, and use the disk, unless the log grows faster. */
 const MAX_BLOCKED_SHARE = 0.02;
 const MAX_WRITING_SHARE = 0.1;
+/** Saves write at most this much on average, unless the log grows faster. That is 1.7 GB a day. */
+const MAX_BYTES_PER_MS = 20;
 /** About what the log stores for an entry beside its command. */
 const ENTRY_OVERHEAD_BYTES = 32;
 
@@ -22,6 +24,7 @@ export class SaveSchedule {
   isUnsavable = false;
   /** The size of the entries since the last save began; Infinity after `hasten`. */
   #unsavedBytes = 0;
+  #beganAtMs = Number.NEGATIVE_INFINITY;
   #nextAtMs = 0;
 
   onEntry(bytes: number): void {
@@ -34,14 +37,14 @@ export class SaveSchedule {
   }
 
   isDue(savedBytes: number, hasChanged: boolean): boolean {
-    return (
-      (this.#unsavedBytes >= savedBytes && !this.isUnsavable) || (hasChanged && performance.now() >= this.#nextAtMs)
-    );
+    if (this.#unsavedBytes >= savedBytes && !this.isUnsavable) return true;
+    return hasChanged && performance.now() >= Math.max(this.#nextAtMs, this.#beganAtMs + savedBytes / MAX_BYTES_PER_MS);
   }
 
   async run(save: () => void | Promise<void>): Promise<void> {
     this.#unsavedBytes = 0;
     const beganMs = performance.now();
+    this.#beganAtMs = beganMs;
     const saved = save();
     const blockedMs = performance.now() - beganMs;
     this.#nextAtMs = beganMs + blockedMs / MAX_BLOCKED_SHARE;

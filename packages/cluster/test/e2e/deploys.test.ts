@@ -1,26 +1,10 @@
 // The slips of a typed app's releases. The simulator runs whole deploys.
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import {
-  type Commands,
-  defineState,
-  type ReplicaOptions,
-  type StateDefinition,
-  startReplica,
-} from '../../src/index.js';
-import { BRISK, PATIENT } from '../bank.js';
-import { type Machine, machines, PATIENCE } from '../machines.js';
-
-async function deploy<Data extends object, Functions extends Commands<Data>>(
-  machine: Machine,
-  state: StateDefinition<Data, Functions>,
-  options: Partial<ReplicaOptions> = {},
-) {
-  await machine.replica?.stop();
-  const replica = await startReplica({ ...machine.options, ...BRISK, ...options, state });
-  Object.assign(machine, { replica });
-  return replica;
-}
+import { defineState } from '../../src/index.js';
+import { PATIENT } from '../bank.js';
+import { machines, PATIENCE } from '../machines.js';
+import { deploy } from './deploy.js';
 
 const sell = (state: { revenue: number }) => ++state.revenue;
 const first = defineState({ initial: { revenue: 1 }, commands: { sell } });

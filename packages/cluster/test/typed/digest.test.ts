@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { defineState } from '../../src/index.js';
 import { PartialDigest, wholeDigest } from '../../src/state/typed/digest.js';
 import { MAX_FIELDS, Walk } from '../../src/state/typed/walk.js';
 
@@ -97,4 +98,15 @@ it('a member on which a constant is still shared is not taken for different', ()
 it('an object with too many fields is skipped and named', () => {
   const walk = new Walk({ byId: { ...new Array(MAX_FIELDS + 1).fill(0) } }, 'state', { begin: () => '' });
   expect([walk.advance(10), walk.skipped]).toEqual([true, ['state.byId']]);
+});
+
+it('an object that has shrunk is compared again after a save', () => {
+  const state = defineState({ initial: { byId: {} as Record<number, number> }, commands: { nothing() {} } })();
+  const { byId } = state.data;
+  for (let id = 0; id <= MAX_FIELDS; id++) byId[id] = 0;
+  const skipped = state.digest?.();
+  for (let id = 1; id <= MAX_FIELDS; id++) delete byId[id];
+  expect(state.digest?.()).toBe(skipped);
+  state.serialize();
+  expect(state.digest?.()).toBe(wholeDigest({ byId: { 0: 0 } }));
 });

@@ -2,6 +2,7 @@ import { deserialize, serialize } from 'node:v8';
 import { describe, expect, it } from 'vitest';
 import { defineState } from '../../src/index.js';
 import type { DefinedState, Reshape } from '../../src/state/typed/defined-state.js';
+import { describePaths } from '../../src/state/typed/shape.js';
 
 function start<Data extends object>(
   initial: Data,
@@ -28,6 +29,12 @@ function apply(entry: Reshape, members: readonly Member[], index = entry.after +
   for (const member of members) member.reshape(structuredClone(entry), index, 0);
 }
 
+/** The paths that the warning names, after a start with this change of version. */
+function lackingAfter(state: Pick<DefinedState, 'checkUpgrade' | 'lacking'>, from = 0, to = from): string {
+  state.checkUpgrade(from, to);
+  return describePaths(state.lacking);
+}
+
 const releasedSave = (state: Member) => serialize(deserialize(state.serialize()).slice(0, 2));
 
 describe.each([
@@ -52,30 +59,83 @@ describe.each([
     expect(next.fields.hasAdditions).toBe(false);
   });
 
-  it('a field of the records in a list is refused, unless a migration is due', () => {
+  it('a field that the records in a list lack is named, unless a due migration sets it', () => {
     const saved = save(start({ halls: [{ seats: 1 }] }));
-    const next = start({ halls: [{ seats: 1, fee: 2 }] }, saved, () => undefined);
-    expect(() => next.checkUpgrade(1, 1)).toThrow('lacks state.halls[*].fee');
-    expect(() => next.checkUpgrade(1, 2)).not.toThrow();
+    const next = start({ halls: [{ seats: 1, fee: 2 }] }, saved, ({ halls }, version) => {
+      if (version === 3) for (const hall of halls) hall.fee = 2;
+    });
+    expect([1, 2, 3].map((to) => lackingAfter(next, 1, to))).toEqual(['state.halls[*].fee', 'state.halls[*].fee', '']);
   });
 });
 
-it('a released save that cannot tell a new entry from a deleted one is refused', () => {
+it('a lacking field is named after a restart too, until the records have it', () => {
+  const initial = { halls: [{ seats: 1, fee: 2 }] };
+  const next = start(initial, start(initial, start({ halls: [{ seats: 1 }] }).serialize()).serialize());
+  expect(lackingAfter(next)).toBe('state.halls[*].fee');
+  next.data.halls = [];
+  next.serialize();
+  expect(next.lacking).toEqual([]);
+});
+
+it('a field is named that the records lack after a migration has moved them', () => {
+  const next = start({ rooms: [{ seats: 1, fee: 2 }] }, start({ halls: [{ seats: 1 }] }).serialize(), (state) => {
+    state.rooms = Reflect.get(state, 'halls');
+  });
+  expect(lackingAfter(next, 0, 1)).toBe('state.rooms[*].fee');
+});
+
+it('a released save that cannot tell a new entry from a deleted one causes a warning', () => {
   const stock = { long: 'x'.repeat(300), sold: 1 };
   const old = start({ stock });
   expect(start({ stock: { ...stock, added: 1 } }, releasedSave(old)).fields.awaited).toEqual([['stock', 'added']]);
   Reflect.deleteProperty(old.data.stock, 'sold');
-  expect(() => start({ stock }, releasedSave(old)).checkUpgrade(0, 0)).not.toThrow();
-  expect(() => start({ stock: { ...stock, added: 1 } }, releasedSave(old)).checkUpgrade(0, 0)).toThrow(
-    'state.stock.added',
-  );
+  expect(lackingAfter(start({ stock }, releasedSave(old)))).toBe('');
+  expect(lackingAfter(start({ stock: { ...stock, added: 1 } }, releasedSave(old)))).toContain('state.stock.added');
+});
+
+describe('a release that adds over 1 MiB', () => {
+  const text = 'x'.repeat(1_100_000);
+
+  it('is refused with a nested field, and only warned of it if a migration is due', () => {
+    const next = start({ pages: { text } }, start({ pages: {} }).serialize(), () => undefined);
+    expect(() => next.checkUpgrade(1, 1)).toThrow(/lacks state\.pages\.text, .* over 1 MiB/);
+    expect(lackingAfter(next, 1, 2)).toBe('state.pages.text');
+  });
+
+  it('keeps a top-level field out of the comparison until all members have it, also after a restart', () => {
+    const next = start({ text }, start({ text }, start({}).serialize()).serialize());
+    expect(next.unloggedFields).toEqual(['text']);
+    next.fields.onDeployed();
+    expect(start({ text }, next.serialize()).unloggedFields).toEqual([]);
+  });
 });
 
 it('a value that no entry has confirmed follows the build, and is not compared', () => {
   const canary = start({ fee: 2 }, start({}).serialize());
   const corrected = start({ fee: 3 }, canary.serialize());
   expect([corrected.data, start({}, canary.serialize()).data]).toEqual([{ fee: 3 }, {}]);
-  expect(corrected.beginDigest().addPart()).toBe(canary.beginDigest().addPart());
+  expect(corrected.unloggedFields).toEqual(['fee']);
+  expect(corrected.beginDigest(['fee']).addPart()).toBe(start({}).beginDigest(['fee']).addPart());
+  expect(corrected.beginDigestOfShape().addPart()).toBe(canary.beginDigestOfShape().addPart());
+});
+
+it('a new field that a command has changed is compared, unless the migration uses it', () => {
+  const initial = { visits: 0, cents: 0, large: new Array(60_000).fill(0) };
+  const migrate = (state: typeof initial): void => void Object.assign(state, { cents: 0 });
+  const canary = start(initial, start({}).serialize(), migrate);
+  Object.assign(canary.data, { visits: 1, cents: 1 });
+  for (const member of [canary, start(initial, canary.serialize(), migrate)]) {
+    member.checkUpgrade(0, 1);
+    expect(member.unloggedFields.sort()).toEqual(['cents', 'large']);
+  }
+});
+
+it('each change of the data is reported once, with its path', () => {
+  const next = start({ keys: { dev: 1 }, fee: 2 }, start({ keys: {}, old: 5 }).serialize());
+  const entry = entryOf(next);
+  for (const index of [1, 2]) apply(entry, [next], index);
+  const changes = () => next.fields.takeChanges().map(({ kind, path }) => `${kind} ${path.join('.')}`);
+  expect([changes(), changes()]).toEqual([['added fee', 'added keys.dev', 'removed old'], []]);
 });
 
 it("an entry removes a canary's unused fields, but neither used ones nor initial data", () => {
@@ -140,10 +200,9 @@ describe('a new field in an object of records', () => {
     return start({ stock }, old.serialize());
   }
 
-  it('is refused if all initial records have it, and one that a command has created lacks it', () => {
+  it('is named if all initial records have it, and one that a command has created lacks it', () => {
     const next = upgrade({ apple: tagged, pear: tagged }, { kiwi: apple });
-    expect(() => next.checkUpgrade(0, 0)).toThrow(/lacks state\.stock\[\*\]\.tags, which .* Raise the option version/);
-    expect(() => next.checkUpgrade(0, 1)).toThrow('automatically. Set what is needed in migrate');
+    expect(lackingAfter(next)).toBe('state.stock[*].tags');
   });
 
   it.each([
@@ -153,7 +212,7 @@ describe('a new field in an object of records', () => {
     ['only a former initial record lacks it', { apple: tagged }, {}],
   ])('is added if %s', (_, stock, created) => {
     const next = upgrade(stock, created);
-    next.checkUpgrade(0, 0);
+    expect(lackingAfter(next)).toBe('');
     apply(entryOf(next), [next]);
     expect(next.data.stock).toMatchObject({ apple: tagged });
   });

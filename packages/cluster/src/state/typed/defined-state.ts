@@ -1,8 +1,9 @@
 /** The state that a definition creates. A save is a structured clone. */
 
 import { types } from 'node:util';
-import { deserialize, serialize } from 'node:v8';
+import { deserialize } from 'node:v8';
 import { ClusterError, invalidArgument } from '../../runtime/errors.js';
+import { encodeClone } from '../clone-format.js';
 import type { LoggedCommand, MemoryState } from '../contracts.js';
 import { MissingCommandError } from '../older-code.js';
 import { wrapReturned, wrapThrown } from './command-result.js';
@@ -10,7 +11,9 @@ import { PartialDigest, wholeDigest } from './digest.js';
 import { decodeCommand, inOwnRealm } from './encoding.js';
 import type { Initial } from './initial.js';
 import { type AddedField, KnownFields, type RemovedField } from './known-fields.js';
-import { describePaths, isRecord } from './shape.js';
+import { describePaths, isRecord, type Path } from './shape.js';
+import { tryMigration } from './trial.js';
+import { forgetOversized } from './walk.js';
 
 /**
  * Each function changes `state` in place, and must be synchronous and deterministic. A throw rejects the call, but undoes
@@ -52,7 +55,11 @@ export class DefinedState<Data extends object = object> implements MemoryState {
   /** Set by a replica, whose entries then decide the fields. */
   followsLog = false;
   onThrow: ((error: unknown, command: string) => void) | null = null;
+  /** The new fields of this code that stored records seem to lack, after the migration if one is due. */
+  lacking: readonly Path[] = [];
   readonly #code: Code<Data>;
+  /** Null unless a migration is due. */
+  #trial: { readonly version: number; readonly usedFields: ReadonlySet<string> } | null = null;
 
   constructor(code: Code<Data>) {
     this.#code = code;
@@ -66,6 +73,11 @@ export class DefinedState<Data extends object = object> implements MemoryState {
 
   get hasMigrate(): boolean {
     return this.#code.migrate !== undefined;
+  }
+
+  /** See `KnownFields.unlogged`. */
+  get unloggedFields(): string[] {
+    return this.fields.unlogged(this.#trial?.usedFields ?? new Set());
   }
 
   /** If an app has `migrate`, its release may only have forgotten to raise the version, and will need the old fields. */
@@ -104,30 +116,31 @@ export class DefinedState<Data extends object = object> implements MemoryState {
       this.fields.onNewVersion(index);
     } else this.fields.withdraw(removed);
     this.fields.compareWithCode();
+    if (version >= (this.#trial?.version ?? 0)) this.#trial = null;
+    this.#checkRecords();
   }
 
-  /**
-   * Throws `invalid-argument` unless code of version `to` can take over this data of version `from`. A faulty `migrate`
-   * then stops the first machine of a deploy, and not all of them at its end.
-   */
+  /** Throws `invalid-argument` unless code of version `to` can take over this data of version `from`. */
   checkUpgrade(from: number, to: number): void {
-    if (this.hasMigrate && from < to) {
-      this.#migrate(inOwnRealm(deserialize(serialize(this.data))), from, to);
-      return;
+    this.#trial = null;
+    if (this.hasMigrate && from < to) this.#tryMigration(from, to);
+    else if (this.fields.oversized.length === 0) this.#checkRecords();
+    else {
+      const remedy = from < to ? 'Set' : 'Raise the option version, and set';
+      throw invalidArgument(
+        'initial',
+        `the existing state lacks ${describePaths(this.fields.oversized)}, which cannot be added automatically, since the new fields have over 1 MiB. ${remedy} what is needed in migrate(state, version)`,
+      );
     }
-    const lacking = this.fields.unfillable();
-    if (lacking.length === 0) return;
-    const remedy = from < to ? 'Set' : 'Raise the option version, and set';
-    throw invalidArgument(
-      'initial',
-      `the existing state lacks ${describePaths(lacking)}, which cannot be added automatically. ${remedy} what is needed in migrate(state, version)`,
-    );
   }
 
   serialize(): Uint8Array {
     const { texts, details } = this.fields.save();
+    // A save visits all data anyway, so it is the time to look at large collections again.
+    forgetOversized();
+    if (this.lacking.length > 0) this.#checkRecords();
     try {
-      return serialize([texts, this.data, details]);
+      return encodeClone([texts, this.data, details]);
     } catch (cause) {
       throw new UnsavableError(cause);
     }
@@ -145,11 +158,37 @@ export class DefinedState<Data extends object = object> implements MemoryState {
     return wholeDigest(this.data);
   }
 
-  beginDigest(): PartialDigest {
-    const { unsettled } = this.fields;
-    const settled = unsettled.length === 0 ? this.data : { ...this.data };
-    for (const key of unsettled) Reflect.deleteProperty(settled, key);
-    return new PartialDigest(settled, JSON.stringify([this.shape, unsettled]));
+  /** The digest is comparable with that of any member that leaves out the same top-level fields, whatever its code is. */
+  beginDigest(leftOut: readonly string[]): PartialDigest {
+    return new PartialDigest(this.#without(leftOut), JSON.stringify(leftOut));
+  }
+
+  /** The digest of cluster version 7, which is comparable only among members with the same fields. */
+  beginDigestOfShape(): PartialDigest {
+    const unsettled = [...this.fields.provisional, ...this.fields.dropped].sort();
+    return new PartialDigest(this.#without(unsettled), JSON.stringify([this.shape, unsettled]));
+  }
+
+  #without(keys: readonly string[]): Data {
+    const rest = keys.length === 0 ? this.data : { ...this.data };
+    for (const key of keys) Reflect.deleteProperty(rest, key);
+    return rest;
+  }
+
+  #tryMigration(from: number, to: number): void {
+    const migration = {
+      copy: (): Data => inOwnRealm(deserialize(encodeClone(this.data))),
+      migrate: (data: Data) => this.#migrate(data, from, to),
+      initial: this.#code.initial.create(),
+    };
+    const { result, usedFields } = tryMigration(migration, this.fields.provisional);
+    this.#trial = { version: to, usedFields };
+    this.lacking = this.fields.lackingIn(result);
+  }
+
+  /** While a migration is due, the result of its trial counts instead. */
+  #checkRecords(): void {
+    if (this.#trial === null) this.lacking = this.fields.lackingIn(this.data);
   }
 
   #migrate(data: Data, from: number, to: number): void {

@@ -1,7 +1,8 @@
 /** The bytes of typed commands: JSON if that restores them exactly, and otherwise a structured clone. */
 
-import { DefaultDeserializer, serialize } from 'node:v8';
+import { DefaultDeserializer } from 'node:v8';
 import { invalidArgument } from '../../runtime/errors.js';
+import { encodeClone } from '../clone-format.js';
 import { copyView, fitsJson } from '../values.js';
 import { findFlaw, type Loss } from './plain-data.js';
 import { Walk } from './walk.js';
@@ -25,7 +26,7 @@ export function encodeValue(name: string, value: unknown, refused: readonly Loss
   let problem: string;
   try {
     const flaw = findFlaw(value, name, refused);
-    if (flaw === null) return serialize(whole);
+    if (flaw === null) return encodeClone(whole);
     problem = flaw.text;
   } catch (error) {
     problem = (error as Error).message;

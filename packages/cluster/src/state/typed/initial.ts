@@ -10,6 +10,7 @@ import {
   type Fields,
   isMissing,
   type Path,
+  pathsBelow,
   type Shape,
   shapeAt,
   shapeOf,
@@ -56,7 +57,7 @@ export class Initial {
   compareWithText(key: string, text: string, data: object): { added: Path[]; unclear: Path[] } {
     const own = shapeAt(this.shape, [key]);
     if (own === undefined || own.text === text) return { added: [], unclear: [] };
-    const paths = allPaths(own, [key]);
+    const paths = pathsBelow(own, [key]);
     const missing = paths.filter((path) => isMissing(data, path));
     const former = this.create();
     for (const path of missing) if (!path.includes(EACH)) deleteValue(former, path);
@@ -67,8 +68,4 @@ export class Initial {
       hasKey(text, path.at(-1) as string) && paths.every((other) => other === path || other.at(-1) !== path.at(-1));
     return { added: missing.filter(isNew), unclear: missing.filter((path) => !isNew(path) && !wasDeleted(path)) };
   }
-}
-
-function allPaths({ inner }: Shape, path: Path): Path[] {
-  return [...(inner ?? [])].flatMap(([key, shape]) => [[...path, key], ...allPaths(shape, [...path, key])]);
 }

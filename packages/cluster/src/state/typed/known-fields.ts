@@ -3,14 +3,15 @@
  * lacks was deleted by a command. Entries of the log add and remove fields, and carry their values: see DESIGN.md.
  */
 
-import { deserialize, serialize } from 'node:v8';
+import { deserialize } from 'node:v8';
+import { encodeClone } from '../clone-format.js';
 import { canonicalText, hasText } from './canonical-text.js';
 import type { Initial } from './initial.js';
+import { RecordCheck } from './record-check.js';
 import {
   deleteValue,
   EACH,
   isMissing,
-  isRecord,
   type Path,
   pathsOnlyIn,
   type Shape,
@@ -29,6 +30,11 @@ export type AddedField = readonly [path: Path, value: unknown];
 /** The data keeps the field unless its value has this text. */
 export type RemovedField = readonly [path: Path, text: string | undefined];
 
+export interface FieldChange {
+  readonly kind: 'added' | 'removed';
+  readonly path: Path;
+}
+
 type RemovalScope = 'all' | 'unused' | 'recent';
 
 export interface SavedFields {
@@ -42,12 +48,17 @@ export class KnownFields {
   awaited: readonly Path[] = [];
   /** The known fields that this code does not have. */
   surplus: readonly Path[] = [];
+  /** The nested fields that the data lacks, and that are too large for an entry. */
+  readonly oversized: Path[] = [];
+  /** Top-level fields with this code's value, until an entry gives all members one. Each is in `#known`. */
+  readonly provisional = new Set<string>();
+  readonly #records: RecordCheck;
   readonly #initial: Initial;
   readonly #data: object;
   readonly #known: Shape;
-  /** Top-level fields with this code's value, until an entry gives all members one. Each is in `#known`. */
-  readonly #provisional = new Set<string>();
-  #unfillable: readonly Path[] = [];
+  /** Top-level fields that were too large for an entry, until all members have added them by themselves. */
+  readonly #selfAdded = new Set<string>();
+  #changes: FieldChange[] = [];
   /** Kept, since every call of the app asks whether one is due. */
   #removals: Partial<Record<RemovalScope, RemovedField[]>> = {};
   #saved: SavedFields | null = null;
@@ -56,39 +67,56 @@ export class KnownFields {
   constructor(initial: Initial, data: object, saved?: SavedFields) {
     this.#initial = initial;
     this.#data = data;
+    this.#records = new RecordCheck(initial.shape);
     if (saved === undefined) this.#known = initial.copyOfShape([]);
     else if (saved.details === undefined) this.#known = this.#inferFrom(saved.texts);
     else {
-      const [known, provisional]: [Shape, string[]] = deserialize(saved.details);
+      const [known, provisional, selfAdded = []]: [Shape, string[], string[]?] = deserialize(saved.details);
       this.#known = known;
-      // They have the values of the build that saved them.
-      this.remove(provisional.flatMap((key) => (this.#isUnchanged([key]) ? [this.#asRemoved([key])] : [])));
+      for (const key of selfAdded) if (known.inner?.has(key)) this.#selfAdded.add(key);
+      for (const key of provisional) {
+        // An unchanged one has the value of the build that saved it.
+        if (this.#isUnchanged([key])) this.remove([this.#asRemoved([key])]);
+        else if (initial.shape.inner?.has(key)) this.provisional.add(key);
+      }
+      this.#changes = [];
     }
     this.compareWithCode();
   }
 
   get hasAdditions(): boolean {
-    return this.awaited.length > 0 || this.#provisional.size > 0;
+    return this.awaited.length > 0 || this.provisional.size > 0;
   }
 
-  /** The top-level fields that correct members may lack, or have with other values. */
-  get unsettled(): string[] {
-    const surplus = this.surplus.flatMap(([key, ...inner]) => (inner.length === 0 ? (key ?? []) : []));
-    return [...this.#provisional, ...surplus].sort();
+  /** The top-level fields that this code does not have. */
+  get dropped(): string[] {
+    return this.surplus.flatMap(([key, ...inner]) => (inner.length === 0 ? (key ?? []) : []));
   }
 
-  /** The fields of this code that the data lacks, and that no entry can add. */
-  unfillable(): Path[] {
-    const candidates = this.awaited.flatMap((path) => path.slice(1, -1).map((_, at) => path.with(at + 1, EACH)));
-    const distinct = new Map(candidates.map((path) => [JSON.stringify(path), path]));
-    return [...this.#unfillable, ...[...distinct.values()].filter((path) => this.#isMissingInCreatedRecord(path))];
+  /**
+   * The top-level fields that this member has, and that the log has not added. A provisional field that a command has
+   * changed makes the members differ for good. So it does not count, unless a migration that is due uses it.
+   */
+  unlogged(usedByMigration: ReadonlySet<string>): string[] {
+    const isChanged = (key: string): boolean =>
+      !this.#isUnchanged([key]) && hasText(this.#initial.valueAt([key]), shapeAt(this.#known, [key])?.text);
+    return [...[...this.provisional].filter((key) => usedByMigration.has(key) || !isChanged(key)), ...this.#selfAdded];
+  }
+
+  /** The changes of the data since the last call. */
+  takeChanges(): FieldChange[] {
+    return this.#changes.splice(0);
   }
 
   /** A provisional field that a command has changed needs no entry any more. */
   additions(): AddedField[] {
-    for (const key of this.#provisional) if (!this.#isUnchanged([key])) this.#provisional.delete(key);
+    for (const key of this.provisional) {
+      if (this.#isUnchanged([key])) continue;
+      this.provisional.delete(key);
+      this.#changes.push({ kind: 'added', path: [key] });
+    }
     this.#saved = null;
-    const paths = [...Array.from(this.#provisional, (key) => [key]), ...this.awaited];
+    const paths = [...Array.from(this.provisional, (key) => [key]), ...this.awaited];
     return paths.map((path) => [path, this.#initial.valueAt(path)]);
   }
 
@@ -115,17 +143,23 @@ export class KnownFields {
       if ((shapeAt(this.#known, path)?.index ?? 0) > after) continue;
       const isTopLevel = path.length === 1;
       const isSet = isMissing(this.#data, path) || (isTopLevel && this.#isUnchanged(path));
-      if (isSet) setValue(this.#data, path, value);
+      if (isSet) {
+        setValue(this.#data, path, value);
+        this.#changes.push({ kind: 'added', path });
+      }
       const text = isSet || isTopLevel ? canonicalText(value) : undefined;
       setShape(this.#known, path, { ...shapeOf(value), text, index });
-      if (isTopLevel) this.#provisional.delete(path[0] as string);
+      if (isTopLevel) this.provisional.delete(path[0] as string);
     }
   }
 
   remove(fields: readonly RemovedField[]): void {
     for (const [path, text] of fields) {
-      if (this.#provisional.has(path[0] as string)) continue;
-      if (this.#hasText(path, text)) deleteValue(this.#data, path);
+      if (this.provisional.has(path[0] as string)) continue;
+      if (this.#hasText(path, text)) {
+        deleteValue(this.#data, path);
+        this.#changes.push({ kind: 'removed', path });
+      }
       setShape(this.#known, path, undefined);
     }
   }
@@ -144,37 +178,44 @@ export class KnownFields {
     this.#known.index = index;
   }
 
+  /** All members run code with these fields, so each has added the large ones. */
+  onDeployed(): void {
+    for (const key of this.#selfAdded) {
+      if (!this.#initial.shape.inner?.has(key)) continue;
+      this.#selfAdded.delete(key);
+      this.#saved = null;
+    }
+  }
+
+  /** The new fields of this code that `data` seems to need. `data` is the state, or the result of a trial. */
+  lackingIn(data: object): Path[] {
+    return this.#records.lackingIn(data, this.#known);
+  }
+
   /** To be called after `add` and `remove`. It sets the provisional fields. */
   compareWithCode(): void {
     const unknown = [...pathsOnlyIn(this.#initial.shape, this.#known)];
     const values = unknown.length === 0 ? {} : this.#initial.create();
     const added = unknown.filter((path) => !path.includes(EACH)).map((path) => [path, valuesAt(values, path)]);
-    const fitsEntry = serialize(added).length <= MAX_ADDED_BYTES;
+    const fitsEntry = encodeClone(added).length <= MAX_ADDED_BYTES;
     const awaited: Path[] = [];
-    const unfillable: Path[] = [];
     for (const path of unknown) {
-      if (path.length > 1 && fitsEntry && !path.includes(EACH)) {
-        awaited.push(path);
-        continue;
-      }
-      setShape(this.#known, path, this.#initial.copyOfShape(path));
-      if (!isMissing(this.#data, path)) continue;
-      if (path.length > 1) unfillable.push(path);
-      else {
-        setValue(this.#data, path, valuesAt(values, path)[0]);
-        if (fitsEntry) this.#provisional.add(path[0] as string);
-      }
+      this.#records.onNewField(path);
+      if (path.includes(EACH)) {
+        // A field that stored records lack stays unknown, so that the next start warns of it too.
+        if (!isMissing(this.#data, path)) setShape(this.#known, path, this.#initial.copyOfShape(path));
+      } else if (path.length > 1 && fitsEntry) awaited.push(path);
+      else this.#addWithoutEntry(path, valuesAt(values, path)[0], fitsEntry);
     }
     this.awaited = awaited;
     this.#removals = {};
-    this.#unfillable = this.#unfillable.concat(unfillable);
     this.surplus = [...pathsOnlyIn(this.#known, this.#initial.shape)];
     this.#saved = null;
   }
 
   /** For a state that follows no log: the top-level fields become those of this code. */
   settleAlone(): void {
-    this.#provisional.clear();
+    this.provisional.clear();
     this.remove(this.removals());
     this.compareWithCode();
   }
@@ -183,7 +224,7 @@ export class KnownFields {
     if (this.#saved === null) {
       const texts = new Map<string, string>();
       for (const [key, { text = '' }] of this.#known.inner ?? []) if (key !== EACH) texts.set(key, text);
-      this.#saved = { texts, details: serialize([this.#known, [...this.#provisional]]) };
+      this.#saved = { texts, details: encodeClone([this.#known, [...this.provisional], [...this.#selfAdded]]) };
     }
     return this.#saved;
   }
@@ -194,21 +235,22 @@ export class KnownFields {
       const { added, unclear } = this.#initial.compareWithText(key, text, this.#data);
       setShape(known, [key], { ...this.#initial.copyOfShape([key]), text });
       for (const path of added) setShape(known, path, undefined);
-      this.#unfillable = this.#unfillable.concat(unclear);
+      for (const path of unclear) this.#records.suspect(path);
     }
     return known;
   }
 
-  /** An object is a dictionary if all of its initial entries have the field, and commands have created further records. */
-  #isMissingInCreatedRecord(path: Path): boolean {
-    const at = path.indexOf(EACH);
-    const [parent, field] = [path.slice(0, at), path.slice(at + 1)];
-    const initialEntries = [...(shapeAt(this.#initial.shape, parent)?.inner?.values() ?? [])];
-    if (!initialEntries.every((entry) => shapeAt(entry, field) !== undefined)) return false;
-    const knownKeys = shapeAt(this.#known, parent)?.inner;
-    const [dictionary] = valuesAt(this.#data, parent);
-    if (!isRecord(dictionary)) return false;
-    return Object.keys(dictionary).some((key) => !knownKeys?.has(key) && isMissing(dictionary[key], field));
+  #addWithoutEntry(path: Path, value: unknown, isProvisional: boolean): void {
+    setShape(this.#known, path, this.#initial.copyOfShape(path));
+    if (!isMissing(this.#data, path)) return;
+    if (path.length > 1) {
+      this.oversized.push(path);
+      this.#records.suspect(path);
+      return;
+    }
+    setValue(this.#data, path, value);
+    (isProvisional ? this.provisional : this.#selfAdded).add(path[0] as string);
+    if (!isProvisional) this.#changes.push({ kind: 'added', path });
   }
 
   #asRemoved(path: Path): RemovedField {

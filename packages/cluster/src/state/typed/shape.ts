@@ -50,6 +50,11 @@ export function* pathsOnlyIn(shape: Shape, other: Shape, path: Path = []): Gener
   }
 }
 
+/** All paths below `path`, at which the tree has this `shape`. */
+export function pathsBelow({ inner }: Shape, path: Path): Path[] {
+  return [...(inner ?? [])].flatMap(([key, shape]) => [[...path, key], ...pathsBelow(shape, [...path, key])]);
+}
+
 export function shapeAt(root: Shape, path: Path): Shape | undefined {
   return path.reduce<Shape | undefined>((shape, key) => shape?.inner?.get(key), root);
 }
@@ -87,7 +92,7 @@ export function deleteValue(root: object, path: Path): void {
   Reflect.deleteProperty(writableParent(root, path), path.at(-1) as string);
 }
 
-/** An object that a command has frozen is not frozen on a member that has restarted. */
+/** Returns the parent, or a copy if it is frozen. A restart unfreezes objects, and all members must behave alike. */
 function writableParent(root: object, path: Path): object {
   const parentPath = path.slice(0, -1);
   const parent = valuesAt(root, parentPath)[0] as object;

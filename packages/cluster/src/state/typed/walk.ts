@@ -26,8 +26,8 @@ const MIN_REMEMBERED_WORK = 64;
 const MAX_PATH_CHARACTERS = 300;
 const MAP_KEY = Symbol('the key of an entry');
 
-/** Objects with more than `MAX_FIELDS`. They are listed only once. */
-const oversized = new WeakSet<object>();
+/** Objects with more than `MAX_FIELDS`. They are not listed again until `forgetOversized`. */
+let oversized = new WeakSet<object>();
 
 type Parts = Iterator<readonly [key: unknown, part: unknown]>;
 
@@ -161,6 +161,11 @@ export class Walk {
     this.#work += work;
     this.size += work;
   }
+}
+
+/** Lets later walks visit the objects that have shrunk. Each object that is still too large is listed once more. */
+export function forgetOversized(): void {
+  oversized = new WeakSet();
 }
 
 /** A built-in object that stands for one value. */
