@@ -37,7 +37,14 @@ const RELEASES: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'nested-field-not-added',
     mistake: 'a release adds only its top-level fields',
-    edits: [{ file: 'packages/cluster/src/state/typed/known-fields.ts', find: 'awaited.push(path);', replace: '' }],
+    edits: [
+      { file: 'packages/cluster/src/state/typed/known-fields.ts', find: 'awaited.push(path);', replace: 'continue;' },
+    ],
+  },
+  {
+    name: 'canary-not-compared',
+    mistake: 'members of different versions are not compared',
+    edits: [{ file: 'packages/cluster/src/state/comparison.ts', find: 'anyCode?.basis ?? basis', replace: 'basis' }],
   },
   {
     name: 'used-command-forgotten',

@@ -30,6 +30,8 @@ export class ReplicaSite<Plan extends BasePlan = BasePlan, Replica extends AnyRe
   ReplicaFleet
 > {
   readonly mishaps = new Mishaps(this.fleet);
+  /** Set while a release with a slip runs. */
+  allowsDifference = false;
   protected answered = 0;
 
   constructor(plan: Plan) {
@@ -77,7 +79,7 @@ export class ReplicaSite<Plan extends BasePlan = BasePlan, Replica extends AnyRe
   private loggerOf(name: string): ReplicaLogger {
     const tell = (fields: object, text: string): void => {
       this.tell(`${name}: ${text} ${JSON.stringify(fields)}`);
-      if ('code' in fields && fields.code === 'states-differ')
+      if ('code' in fields && fields.code === 'states-differ' && !this.allowsDifference)
         this.fleet.violated(new Violation('no-false-difference', `${name}: ${text}`));
     };
     return { debug() {}, info: tell, warn: tell, error: tell };

@@ -14,6 +14,18 @@ export const ROLLOUTS = [
   'old-standby',
 ] as const;
 
+/** The last release of a run. `rename` is correct, and shows that a slip is needed to stop a deploy. */
+export const SLIPS = [
+  'rename',
+  'new-shape-only',
+  'forgotten-version',
+  'changed-rule',
+  'field-used-early',
+  'forgotten-step',
+  'misspelled-step',
+] as const;
+export type Slip = (typeof SLIPS)[number];
+
 export interface Round extends PlannedRound {
   /** Where the feature's field is. */
   readonly place: (typeof PLACES)[number];
@@ -23,7 +35,7 @@ export interface Round extends PlannedRound {
 }
 
 export interface ReleasesPlan {
-  readonly setup: ReplicasSetup;
+  readonly setup: ReplicasSetup & { readonly slip: Slip };
   readonly faults: readonly Round[];
 }
 
@@ -39,5 +51,6 @@ export function releasesPlanOf(seed: number): ReleasesPlan {
     rollout: random.pick(ROLLOUTS),
     faults: random.shuffled(FAULTS).slice(0, random.below(3)),
   }));
-  return { setup: { ...replicasPlanOf(seed).setup, voters: 3, spareLearners: false }, faults: rounds };
+  const slip = SLIPS[seed % SLIPS.length] as Slip;
+  return { setup: { ...replicasPlanOf(seed).setup, voters: 3, spareLearners: false, slip }, faults: rounds };
 }

@@ -1,8 +1,8 @@
 /** A run of a typed app's releases, under calls and faults. After each deploy, every member must equal the oracle. */
-import { inspect, isDeepStrictEqual } from 'node:util';
 import { eachRound, simulatorOf } from '../../runs/steps.js';
-import { Violation } from '../../violation.js';
 import { injectFault } from '../faults.js';
+import { deployHurriedRelease } from './hurried-deploy.js';
+import { expectShops, settleDoubts } from './oracle.js';
 import { type Round, releasesPlanOf } from './plan.js';
 import { OBSERVED_MS, ROLL_OUT } from './rollouts.js';
 import { expectedShop, type Release } from './shop.js';
@@ -15,8 +15,9 @@ export const simulator = simulatorOf(releasesPlanOf, ReleasesSite, [
   startMachines,
   sendCalls,
   eachRound(deploy),
-  // A last comparison must find no difference.
+  // Another comparison must find no difference.
   ({ fleet }) => fleet.run(OBSERVED_MS),
+  deployHurriedRelease,
 ]);
 
 async function startMachines(site: ReleasesSite): Promise<void> {
@@ -54,37 +55,7 @@ async function deploy(site: ReleasesSite, { at, place, rules, rollout, faults }:
   site.offered = [];
   await settleDoubts(site);
   // Unless the canary was rolled back, its value may be the one that the log has added.
-  site.release = await releaseOfAll(site, rollout === 'canary-corrected' ? [next, draft] : [next]);
-}
-
-/** Repeats every command that was not acknowledged, with its id. */
-function settleDoubts(site: ReleasesSite): Promise<void> {
-  const { fleet, inDoubt, random } = site;
-  return site.expect('liveness', async () => {
-    await fleet.done(
-      Promise.all([...inDoubt].map(([id, command]) => site.send(random.pick(fleet.machines), command, id))),
-    );
-    return inDoubt.size === 0 ? null : `${inDoubt.size} commands get no result`;
-  });
-}
-
-/** The build whose oracle every member equals. */
-async function releaseOfAll(site: ReleasesSite, builds: readonly Release[]): Promise<Release> {
-  let shops: unknown[] = [];
-  await site.expect('liveness', async () => {
-    shops = [];
-    for (const member of site.fleet.withRole('voter', 'learner'))
-      shops.push(await site.ask(member, (replica) => replica.read((shop) => structuredClone(shop))));
-    return (
-      shops.find((shop) => shop instanceof Error)?.message ??
-      (shops.length < site.setup.voters ? 'a voter is missing' : null)
-    );
-  });
-  const expected = builds.map((build) => expectedShop(build, site.acknowledged));
-  const build = builds.find((_, at) => shops.every((shop) => isDeepStrictEqual(shop, expected[at])));
-  if (build !== undefined) return build;
-  throw new Violation(
-    'equals-oracle',
-    inspect({ expected, shops }, { depth: null, compact: true, breakLength: Infinity }),
-  );
+  const builds = rollout === 'canary-corrected' ? [next, draft] : [next];
+  const expected = builds.map((one) => expectedShop(one, site.acknowledged));
+  site.release = builds[await expectShops(site, expected)] as Release;
 }

@@ -23,6 +23,7 @@ export interface Shop {
   count: number;
   revenue: number;
   readonly products: Record<string, unknown>;
+  readonly racks: readonly Record<string, number>[];
 }
 
 export interface Receipt {
@@ -67,7 +68,7 @@ export function codeOf(release: Release) {
   const migrate = (shop: Shop, version: number): void => {
     if (migrated.includes(version)) shop.revenue *= 3;
   };
-  const initial = addFields({ count: 0, revenue: 0, products: { voucher: 1 } }, release);
+  const initial = addFields({ count: 0, revenue: 0, products: { voucher: 1 }, racks: [{ width: 1 }] }, release);
   return { initial, commands, migrate: migrated.length > 0 ? migrate : undefined };
 }
 

@@ -5,6 +5,7 @@ import type { App, ReplicaMachine } from '../fleet.js';
 import { ReplicaSite } from '../replica-site.js';
 import type { ReleasesPlan } from './plan.js';
 import { codeOf, type Receipt, type Release, type Shop, type ShopCommands } from './shop.js';
+import type { Build } from './slips.js';
 
 export class ReleasesSite extends ReplicaSite<ReleasesPlan, TypedReplica<Shop, ShopCommands>> {
   /** The last one that was deployed to all machines. */
@@ -18,8 +19,11 @@ export class ReleasesSite extends ReplicaSite<ReleasesPlan, TypedReplica<Shop, S
   #sent = 0;
 
   appOf(name: string, release: Release): App {
-    const options = { ...this.optionsOf(name, false), version: release.version, state: defineState(codeOf(release)) };
-    return { options, lead() {} };
+    return this.appOfBuild(name, { version: release.version, code: codeOf(release) });
+  }
+
+  appOfBuild(name: string, { version, code }: Build): App {
+    return { options: { ...this.optionsOf(name, false), version, state: defineState(code) }, lead() {} };
   }
 
   /** Resolves with the error; null if the command was acknowledged. */
@@ -59,10 +63,12 @@ export class ReleasesSite extends ReplicaSite<ReleasesPlan, TypedReplica<Shop, S
   }
 
   awaitReady(machine: ReplicaMachine): Promise<void> {
-    return this.expect('liveness', async () => {
-      const answer = await this.ask(machine, (replica) => replica.ready({ forRollout: true, timeoutMs: 2_000 }));
-      return answer instanceof Error ? `${machine.name} holds the rollout: ${answer.message}` : null;
-    });
+    return this.expect('liveness', () => this.whyRolloutWaits(machine));
+  }
+
+  async whyRolloutWaits(machine: ReplicaMachine): Promise<string | null> {
+    const answer = await this.ask(machine, (replica) => replica.ready({ forRollout: true, timeoutMs: 2_000 }));
+    return answer instanceof Error ? `${machine.name} holds the rollout: ${answer.message}` : null;
   }
 
   /** Waits until the newest command of the release is applied, with its version. */
