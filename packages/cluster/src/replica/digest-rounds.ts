@@ -9,7 +9,7 @@ import type { ClusterMember } from '../member/start-member.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import type { ComparisonStep } from '../state/comparison.js';
 import type { ReplicaState } from '../state/contracts.js';
-import { lacksVersion7, lacksVersion8, unsettledFields } from '../state/deployed-code.js';
+import { allRunSameCode, lacksVersion7, lacksVersion8, unsettledFields } from '../state/deployed-code.js';
 import { encodeComparison } from '../state/entries.js';
 import type { PartialDigest } from '../state/typed/digest.js';
 import { hashOf } from '../state/values.js';
@@ -99,6 +99,8 @@ export class DigestRounds {
     const { state } = this.#member;
     if (this.#hasEarlierRelease)
       return ['the states are not compared while a member runs an earlier release of @understudy/cluster'];
+    if (state.typed !== null && !this.#allHaveVersion8 && !allRunSameCode(state.members.list()))
+      return ['the releases of the app are not compared while a member runs 0.1.0 of @understudy/cluster'];
     const names = state.comparison.incomparableIds.map((id) => nameById(state, id)).sort();
     return names.length === 0
       ? []

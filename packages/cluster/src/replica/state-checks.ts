@@ -112,7 +112,7 @@ export class StateChecks {
       const names = side.map(({ id }) => nameById(state, id)).sort();
       return `version ${version} on ${names.join(', ')}`;
     });
-    return `The members run ${sides.join(' and ')}. Stop the deploy, and roll back to version ${versions[0]}`;
+    return `The members run ${sides.join(' and ')}. Stop the deploy, and roll back to version ${versions[0]}: first the standbys, and each outvoted member with an empty directory`;
   }
 
   /** The warnings, each with its code for the log. */

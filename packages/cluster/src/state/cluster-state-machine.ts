@@ -18,7 +18,7 @@ import { type TableCommand, tableCommands } from '../tables/table-commands.js';
 import { CheckpointTables } from './checkpoint.js';
 import type { Comparison, ComparisonStep } from './comparison.js';
 import type { DatabaseState, ReplicaState, StateFactory } from './contracts.js';
-import { allHaveShape, codeVersionOf, commonVersion, reshapedMembers } from './deployed-code.js';
+import { allHaveShape, allRunSameCode, codeVersionOf, commonVersion, reshapedMembers } from './deployed-code.js';
 import { decodeIdentified, IDENTIFIED_COMMAND, RAISE_VERSION, RESHAPE, USER_COMMAND } from './entries.js';
 import { applyIdentified } from './identified-command.js';
 import { MemoryDatabase } from './memory-database.js';
@@ -26,6 +26,7 @@ import { type AppCode, MissingCommandError, refuseOlderCode, writeVersionFile } 
 import { checkCode, type OpenedState, openDatabase } from './open-database.js';
 import { SaveSchedule } from './save-schedule.js';
 import { SnapshotFiles } from './snapshot-files.js';
+import { hasBug, markDoubtful } from './typed/command-result.js';
 import { DefinedState, type Reshape, UnsavableError } from './typed/defined-state.js';
 import { decodeValue } from './typed/encoding.js';
 import { copyValue } from './values.js';
@@ -255,7 +256,11 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   #forCaller(result: unknown): unknown {
     if (this.isOutvoted) return rejection(outvotedError('unknown'));
     try {
-      return copyValue(result);
+      const copy = copyValue(result);
+      const value = this.typed && (copy as { readonly value?: unknown } | undefined)?.value;
+      // Members with other code may not have this bug.
+      if (hasBug(value) && !allRunSameCode(this.members.list())) markDoubtful(value);
+      return copy;
     } catch (cause) {
       return rejection(
         new ClusterError('failed', `the result cannot be copied: ${String(cause)}`, { cause, outcome: 'unknown' }),

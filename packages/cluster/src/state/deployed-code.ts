@@ -39,6 +39,12 @@ export function allHaveShape(members: Members, shape: string): boolean {
   return members.every(({ protocol }) => protocol === null || protocol.app?.shape === shape);
 }
 
+/** As far as they show it: by their versions and fields. */
+export function allRunSameCode(members: Members): boolean {
+  const codes = members.flatMap((one) => (one.protocol ? `${codeVersionOf(one)} ${one.protocol.app?.shape}` : []));
+  return new Set(codes).size <= 1;
+}
+
 export function lacksCommand({ protocol }: MemberRecord, name: string): boolean {
   return protocol?.app?.commands?.includes(name) === false;
 }

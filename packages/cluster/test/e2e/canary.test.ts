@@ -87,6 +87,18 @@ it('a rename whose command knows only the new name stops at its canary', async (
   for (const machine of [b, c]) expect(await namesAt(machine, 'players')).toEqual(joined);
 });
 
+it('a bug that only the canary has does not claim that its command was not applied', SLOW, async () => {
+  const { a, b, close } = await startLobby();
+  await close();
+  const canary = await deploy(
+    a,
+    release('players', (state) => (state['guests'] as Set<string>).size),
+    { version: 2 },
+  );
+  await expect(canary.propose('join', 'late', PATIENT)).rejects.toMatchObject({ code: 'refused', outcome: 'unknown' });
+  expect(await namesAt(b, 'players')).toContain('late');
+});
+
 it('two upgraded members that share a bug outvote nobody, and hold the rollout', SLOW, async () => {
   const { a, b, c, close } = await startLobby();
   const joined = await close();

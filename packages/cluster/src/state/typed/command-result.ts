@@ -4,6 +4,8 @@ import { types } from 'node:util';
 import { ClusterError } from '../../runtime/errors.js';
 
 const THROWN = 'understudy.thrown';
+/** A key beside `THROWN`, in the caller's copy: other members may have applied the command. */
+const DOUBTFUL = 'understudy.doubtful';
 
 /** The fields of an error are primitives. So an array in `returned` marks a result that has the key `THROWN` itself. */
 interface Thrown {
@@ -31,7 +33,23 @@ export function unwrapResult(result: unknown): unknown {
   const thrown = thrownIn(result);
   if (thrown === undefined) return result;
   if (Array.isArray(thrown.returned)) return thrown.returned[0];
-  throw new ClusterError('refused', thrown.message, { cause: Object.assign(new Error(thrown.message), thrown) });
+  const outcome = Object.hasOwn(result as object, DOUBTFUL) ? 'unknown' : 'not-applied';
+  throw new ClusterError('refused', thrown.message, { cause: errorOf(thrown), outcome });
+}
+
+/** Whether the command has thrown because of a bug. */
+export function hasBug(result: unknown): result is object {
+  const thrown = thrownIn(result);
+  return thrown !== undefined && isBug(errorOf(thrown));
+}
+
+/** The caller then gets the outcome `unknown`. */
+export function markDoubtful(result: object): void {
+  Reflect.set(result, DOUBTFUL, true);
+}
+
+function errorOf(thrown: Thrown): Error {
+  return Object.assign(new Error(thrown.message), thrown);
 }
 
 /** JavaScript throws these for mistakes in a program. */
