@@ -9,15 +9,21 @@ import { Server as TlsServer } from 'node:tls';
 export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
 export function onWebSocket(server: Server, listener: UpgradeListener): void {
+  // Node 26 needs this, since it reads the body of an upgrade itself. Node 20 and early versions of 22 and 24 ignore it.
+  Object.assign(server, { shouldUpgradeCallback: offersWebSocket });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    if (request.headers.upgrade?.toLowerCase() === 'websocket') listener(request, socket, head);
+    if (offersWebSocket(request)) listener(request, socket, head);
     else serveWithoutUpgrade(server, request, socket, head);
   });
 }
 
+function offersWebSocket({ headers }: IncomingMessage): boolean {
+  return headers.upgrade?.toLowerCase() === 'websocket';
+}
+
 /**
- * Node detaches the connection at any upgrade. So it is passed to the server again, with the request but without the
- * offer.
+ * A Node without `shouldUpgradeCallback` detaches the connection at any upgrade. So it is passed to the server again,
+ * with the request but without the offer.
  */
 function serveWithoutUpgrade(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
   const lines = [`${request.method} ${request.url} HTTP/${request.httpVersion}`];
