@@ -15,7 +15,7 @@ catalog:
   tsx: 4.23.15
   typescript: 5.9.3
   vitest: 4.1.12
-  ws: 8.23.0
+  ws: ^8.23.4
 
 engineStrict: true
 # The tests of raft-node use the transport and the log that implement its contracts. No build waits for another.
