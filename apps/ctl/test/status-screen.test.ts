@@ -35,6 +35,17 @@ function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<ClusterS
   ).lines.join('\n');
 }
 
+it.each([
+  [['0.2.0', '0.2.0', '0.2.0'], 'All machines run Understudy 0.2.0.'],
+  [['0.10.0', '0.9.0', '0.10.0'], 'Releases: 0.9.0 on n2; 0.10.0 on n1, s1.'],
+  [['0.2.0', undefined, '0.2.0'], 'Releases: 0.2.0 on n1, s1; unknown on n2.'],
+  [[undefined, undefined, undefined], undefined],
+])('names the releases %j below the verdict', ([first, second, release], line) => {
+  const members = [member(1, { release: first }), member(2, { release: second }), member(3, { started: false })];
+  const standbys = [StandbyEntry.create({ name: 's1', connected: true, release })];
+  expect(screenOf({ members }, { standbys }).match(/(All machines run|Releases:).*/)?.[0]).toBe(line);
+});
+
 it('says for whose copy a learner waits', () => {
   const members = [member(1, { isLeader: true }), member(5, { role: 'learner', replication: 'probe', waitsFor: 'n4' })];
   expect(screenOf({ members })).toMatch(/n5 +learner +copies after n4/);

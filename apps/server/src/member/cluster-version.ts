@@ -1,7 +1,7 @@
 /** The versions that each member publishes in its record, and the version of etcd's API that follows from them. */
 import type { MemberRecord, ProtocolRange } from '@understudy/cluster/internal/tables';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
-import { ETCD_API_VERSION, minorVersion } from '../version.js';
+import { ETCD_API_VERSION, minorVersion, SERVER_VERSION } from '../version.js';
 
 /** Releases that do not publish a version have this one. */
 const UNPUBLISHED = '3.4.0';
@@ -38,7 +38,7 @@ export function publishedProtocol(
     max: limits.max,
     sinceMs: sinceMs ?? (isAsBootstrapped ? 0 : Date.now()),
   };
-  return { min: PROTOCOL_MIN, max: PROTOCOL_MAX, api: ETCD_API_VERSION, versions };
+  return { min: PROTOCOL_MIN, max: PROTOCOL_MAX, api: ETCD_API_VERSION, release: SERVER_VERSION, versions };
 }
 
 /** If true, a member that joins before the version is raised has no earlier release to downgrade to. */

@@ -14,6 +14,7 @@ import { ownSecurity } from '../security/own-security.js';
 import { connectByRpc } from '../standby/registration-link.js';
 import { standbyFromConfig } from '../standby/standby-machine.js';
 import { openTraces } from '../telemetry/traces.js';
+import { SERVER_VERSION } from '../version.js';
 import { type Attachment, changeAfter, findingsOf } from './attachment.js';
 import type { ModeDeps } from './open-services.js';
 import { PeerMode } from './peer-mode.js';
@@ -67,7 +68,11 @@ export function serverHost(deps: HostDeps): ServerHost {
       const security = ownSecurity(config(), deps);
       const { recovery, join } = adviceFor(config());
       return {
-        description: { ...standbyFromConfig(config(), []), hostReport: () => MachineSecurity.encode(security()) },
+        description: {
+          ...standbyFromConfig(config(), []),
+          release: SERVER_VERSION,
+          hostReport: () => MachineSecurity.encode(security()),
+        },
         connect: connectByRpc(peerPort.dial),
         advice: { recovery, otherCluster: join, ...environment.standbyAdvice },
         onLeaderChange: () => clientPort.leaderChanged(),

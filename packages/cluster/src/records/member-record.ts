@@ -20,6 +20,8 @@ export interface ProtocolRange {
   readonly max: number;
   /** The version of the host's client API. Absent if its release did not publish that yet. */
   readonly api?: string;
+  /** The version of the host's package. Absent from 0.1.0. */
+  readonly release?: string;
   /** Absent before version 3. It is in this field because earlier releases store the field whole. */
   readonly versions?: MemberVersions;
   /** The app that a replica runs. A replica that publishes this takes part in cluster version 6. */

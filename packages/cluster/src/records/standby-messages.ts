@@ -25,6 +25,8 @@ export interface StandbyReport {
   /** Folders with data that the cluster may lack, separated by spaces. */
   keptFolders?: string | undefined;
   keptBytes?: number | undefined;
+  /** See `ProtocolRange.release`. */
+  release?: string | undefined;
   /** What the standby's host tells the leader's host. This package does not read it. */
   hostReport?: Uint8Array | undefined;
 }

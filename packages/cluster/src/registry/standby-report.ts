@@ -13,6 +13,7 @@ export type CheckedReport =
 const MAX_URLS = 8;
 const MAX_FOLDERS = 16;
 const MAX_CHARACTERS = 256;
+const RELEASE = /^\d[\w.+-]{0,63}$/;
 
 /** `earlier` is the last report on the same connection. */
 export function validateReport(
@@ -23,8 +24,8 @@ export function validateReport(
   const isSameMachine = earlier === null || earlier.registration === raw.registration;
   const problem = isSameMachine ? refuse(raw, clusterId) : 'it has changed its registration on one connection';
   if (problem !== null) return { ok: false, text: problem };
-  const { registration, name, peerUrls, clientUrls, zone, standbyOnly, minProtocol, maxProtocol } = raw;
-  const protocol = { min: minProtocol, max: maxProtocol };
+  const { registration, name, peerUrls, clientUrls, zone, standbyOnly, minProtocol, maxProtocol, release = '' } = raw;
+  const protocol = { min: minProtocol, max: maxProtocol, ...(RELEASE.test(release) && { release }) };
   return { ok: true, report: { registration, name, peerUrls, clientUrls, zone, standbyOnly, protocol } };
 }
 
@@ -51,6 +52,7 @@ export function sameReport(known: StandbyReportRecord, report: StandbyReportReco
     known.standbyOnly === standbyOnly &&
     known.protocol.min === protocol.min &&
     known.protocol.max === protocol.max &&
+    known.protocol.release === protocol.release &&
     known.peerUrls.join() === peerUrls.join() &&
     known.clientUrls.join() === clientUrls.join()
   );

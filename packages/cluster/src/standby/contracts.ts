@@ -20,6 +20,8 @@ export interface StandbyMachine {
   readonly secrets?: readonly Uint8Array[];
   /** The data of its former memberships that the cluster may lack. */
   readonly keptData?: () => KeptData | null;
+  /** See `ProtocolRange.release`. */
+  readonly release?: string;
   /** See `StandbyReport.hostReport`. It is called for each report. */
   readonly hostReport?: () => Uint8Array;
 }

@@ -73,6 +73,7 @@ export class RegistrationSession {
 
   #report(): StandbyReport {
     const { name, peerUrls, clientUrls, zone, standbyOnly, secret, secrets = secret ? [secret] : [] } = this.#machine;
+    const { release } = this.#machine;
     const kept = this.#machine.keptData?.();
     const hostReport = this.#machine.hostReport?.();
     const report: StandbyReport = {
@@ -84,6 +85,7 @@ export class RegistrationSession {
       leaving: this.#owner.leaving === true,
       configIndex: this.#cluster.appliedIndex,
       ...(kept && { keptFolders: kept.names.join(' '), keptBytes: kept.bytes }),
+      ...(release && { release }),
       ...(hostReport && { hostReport }),
     };
     if (secrets.length === 0) return report;

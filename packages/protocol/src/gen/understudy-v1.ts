@@ -1421,6 +1421,8 @@ export interface LadderMember {
   replacedBy?: number | undefined;
   /** the name of the member whose snapshot must end before this one's begins */
   waitsFor?: string | undefined;
+  /** such as 0.2.0; absent before its first start, and from a leader of 0.1.0 */
+  release?: string | undefined;
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -1460,6 +1462,7 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.slow !== undefined) n += 3;
   if (m.replacedBy !== undefined) n += 2 + sizeOfUint64(m.replacedBy);
   if (m.waitsFor !== undefined) n += 2 + sizeOfString(m.waitsFor);
+  if (m.release !== undefined) n += 2 + sizeOfString(m.release);
   return n;
 }
 
@@ -1606,6 +1609,10 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(346);
     w.string(m.waitsFor);
   }
+  if (m.release !== undefined) {
+    w.varint32(354);
+    w.string(m.release);
+  }
 }
 
 export function readLadderMember(r: WireReader, end: number): LadderMember {
@@ -1644,6 +1651,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let slow: boolean | undefined = undefined;
   let replacedBy: number | undefined = undefined;
   let waitsFor: string | undefined = undefined;
+  let release: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1753,6 +1761,9 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
       case 346:
         waitsFor = r.string(end);
         break;
+      case 354:
+        release = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
     }
@@ -1794,6 +1805,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
     slow,
     replacedBy,
     waitsFor,
+    release,
   };
 }
 
@@ -1843,6 +1855,7 @@ export const LadderMember: MessageType<LadderMember> = {
     /* @__PURE__ */ describeField(41, 'slow', 'slow', 'slow', 'bool', { oneof: '_slow' }),
     /* @__PURE__ */ describeField(42, 'replaced_by', 'replacedBy', 'replacedBy', 'uint64', { oneof: '_replaced_by' }),
     /* @__PURE__ */ describeField(43, 'waits_for', 'waitsFor', 'waitsFor', 'string', { oneof: '_waits_for' }),
+    /* @__PURE__ */ describeField(44, 'release', 'release', 'release', 'string', { oneof: '_release' }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1881,6 +1894,7 @@ export const LadderMember: MessageType<LadderMember> = {
       slow: init?.slow,
       replacedBy: init?.replacedBy,
       waitsFor: init?.waitsFor,
+      release: init?.release,
     };
   },
   sizeOf: sizeLadderMember,
@@ -4868,6 +4882,8 @@ export interface StandbyEntry {
   untrusted?: string | undefined;
   /** absent from earlier releases */
   verdict?: MachineVerdict | undefined;
+  /** as in LadderMember */
+  release?: string | undefined;
 }
 
 export function sizeStandbyEntry(m: StandbyEntry): number {
@@ -4889,6 +4905,7 @@ export function sizeStandbyEntry(m: StandbyEntry): number {
   if (m.purpose !== '') n += 1 + sizeOfString(m.purpose);
   if (m.untrusted !== undefined) n += 2 + sizeOfString(m.untrusted);
   if (m.verdict !== undefined) n += 2 + sizeOfLength(sizeMachineVerdict(m.verdict));
+  if (m.release !== undefined) n += 2 + sizeOfString(m.release);
   return n;
 }
 
@@ -4962,6 +4979,10 @@ export function writeStandbyEntry(m: StandbyEntry, w: WireWriter): void {
     w.varint32(sizeMachineVerdict(m.verdict));
     writeMachineVerdict(m.verdict, w);
   }
+  if (m.release !== undefined) {
+    w.varint32(170);
+    w.string(m.release);
+  }
 }
 
 export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
@@ -4982,6 +5003,7 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
   let purpose: string = '';
   let untrusted: string | undefined = undefined;
   let verdict: MachineVerdict | undefined = undefined;
+  let release: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -5037,6 +5059,9 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
       case 162:
         verdict = readMachineVerdict(r, r.nested(end));
         break;
+      case 170:
+        release = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyEntry', StandbyEntry.fields);
     }
@@ -5060,6 +5085,7 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
     purpose,
     untrusted,
     verdict,
+    release,
   };
 }
 
@@ -5086,6 +5112,7 @@ export const StandbyEntry: MessageType<StandbyEntry> = {
       oneof: '_verdict',
       messageType: () => MachineVerdict,
     }),
+    /* @__PURE__ */ describeField(21, 'release', 'release', 'release', 'string', { oneof: '_release' }),
   ],
   create(init?: Partial<StandbyEntry>): StandbyEntry {
     return {
@@ -5106,6 +5133,7 @@ export const StandbyEntry: MessageType<StandbyEntry> = {
       purpose: init?.purpose ?? '',
       untrusted: init?.untrusted,
       verdict: init?.verdict,
+      release: init?.release,
     };
   },
   sizeOf: sizeStandbyEntry,
@@ -5522,6 +5550,8 @@ export interface StandbyReport {
   keptFolders?: string | undefined;
   /** the size of those folders */
   keptBytes?: number | undefined;
+  /** absent from 0.1.0 */
+  release?: string | undefined;
   /** a MachineSecurity */
   hostReport?: Uint8Array | undefined;
 }
@@ -5544,6 +5574,7 @@ export function sizeStandbyReport(m: StandbyReport): number {
   if (m.moreProofs !== undefined) n += 1 + sizeOfLength(m.moreProofs.length);
   if (m.keptFolders !== undefined) n += 2 + sizeOfString(m.keptFolders);
   if (m.keptBytes !== undefined) n += 2 + sizeOfUint64(m.keptBytes);
+  if (m.release !== undefined) n += 2 + sizeOfString(m.release);
   if (m.hostReport !== undefined) n += 2 + sizeOfLength(m.hostReport.length);
   return n;
 }
@@ -5613,6 +5644,10 @@ export function writeStandbyReport(m: StandbyReport, w: WireWriter): void {
     w.varint32(136);
     w.uint64(m.keptBytes);
   }
+  if (m.release !== undefined) {
+    w.varint32(146);
+    w.string(m.release);
+  }
   if (m.hostReport !== undefined) {
     w.varint32(322);
     w.bytes(m.hostReport);
@@ -5636,6 +5671,7 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
   let moreProofs: Uint8Array | undefined = undefined;
   let keptFolders: string | undefined = undefined;
   let keptBytes: number | undefined = undefined;
+  let release: string | undefined = undefined;
   let hostReport: Uint8Array | undefined = undefined;
 
   while (r.pos < end) {
@@ -5689,6 +5725,9 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
       case 136:
         keptBytes = r.uint64(end);
         break;
+      case 146:
+        release = r.string(end);
+        break;
       case 322:
         hostReport = r.bytes(end);
         break;
@@ -5714,6 +5753,7 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
     moreProofs,
     keptFolders,
     keptBytes,
+    release,
     hostReport,
   };
 }
@@ -5739,6 +5779,7 @@ export const StandbyReport: MessageType<StandbyReport> = {
       oneof: '_kept_folders',
     }),
     /* @__PURE__ */ describeField(17, 'kept_bytes', 'keptBytes', 'keptBytes', 'uint64', { oneof: '_kept_bytes' }),
+    /* @__PURE__ */ describeField(18, 'release', 'release', 'release', 'string', { oneof: '_release' }),
     /* @__PURE__ */ describeField(40, 'host_report', 'hostReport', 'hostReport', 'bytes', { oneof: '_host_report' }),
   ],
   create(init?: Partial<StandbyReport>): StandbyReport {
@@ -5759,6 +5800,7 @@ export const StandbyReport: MessageType<StandbyReport> = {
       moreProofs: init?.moreProofs,
       keptFolders: init?.keptFolders,
       keptBytes: init?.keptBytes,
+      release: init?.release,
       hostReport: init?.hostReport,
     };
   },

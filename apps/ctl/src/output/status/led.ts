@@ -17,6 +17,7 @@ import { hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
 import { performanceSections, withPerformance } from './performance.js';
+import { releaseLines } from './releases.js';
 import {
   age,
   answerCount,
@@ -56,7 +57,15 @@ export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Repo
   const measured = performanceSections(view.picture);
   const lines = layout(
     [
-      ['CLUSTER', [plain(healthLine({ ...state, status })), ...summary(status), ...migrationLines(view.picture)]],
+      [
+        'CLUSTER',
+        [
+          plain(healthLine({ ...state, status })),
+          ...summary(status),
+          ...releaseLines(members, standbys),
+          ...migrationLines(view.picture),
+        ],
+      ],
       ['MACHINES', machines],
       ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
       ['DRAINED', drainedLines(state)],

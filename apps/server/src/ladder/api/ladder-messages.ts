@@ -24,6 +24,9 @@ import {
 } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
 
+/** Only the servers of this release do not publish theirs. */
+const FIRST_RELEASE = '0.1.0';
+
 export function memberMessage(view: ClusterView, member: MemberView, record: MemberRecord, hold: string): LadderMember {
   const { track, snapshot, protocol } = member;
   const now = track.lookedAtMs;
@@ -60,6 +63,7 @@ export function memberMessage(view: ClusterView, member: MemberView, record: Mem
     recovering: member.recovering,
     minProtocol: protocol?.min ?? 0,
     maxProtocol: protocol?.max ?? 0,
+    ...(protocol && { release: protocol.release ?? FIRST_RELEASE }),
     pinned: member.pinned,
     verdict: member.role === 'reader' ? undefined : verdictMessage(view, member),
     fault: member.fault ?? '',
@@ -128,6 +132,8 @@ export function standbyMessage(view: ClusterView, standby: StandbyView, nowMs: n
     standbyOnly: standby.standbyOnly,
     minProtocol: protocol?.min ?? 0,
     maxProtocol: protocol?.max ?? 0,
+    // A leader of 0.1.0 may have registered one that is away.
+    release: protocol?.release ?? (standby.connected ? FIRST_RELEASE : undefined),
     connected: standby.connected,
     silentMs: standby.connected ? 0 : Math.max(1, Math.round(nowMs - standby.lastSeenMs)),
     reserved: reservation !== null,
