@@ -1,9 +1,11 @@
 # npm pack --pack-destination deploy/container && docker build --tag localhost/understudy deploy/container
 # The image has Node, the libraries that Node links to, and the two commands. See docs/containers.md.
 ARG NODE_IMAGE=docker.io/library/node:24-slim
+ARG VERSION=0.1.0
 
 FROM ${NODE_IMAGE} AS build
-COPY understudy-*.tgz /package/
+ARG VERSION
+COPY understudy-${VERSION}.tgz /package/
 RUN npm install --global --prefix /image/usr/local --ignore-scripts --no-audit --no-fund --no-update-notifier /package/*.tgz
 WORKDIR /image/usr/local
 # Of LevelDB, only the binary for this platform is needed.
@@ -20,6 +22,8 @@ RUN cp "$(command -v node)" bin/ \
     && echo 'understudy:x:65532:' > /image/etc/group
 
 FROM scratch
+ARG VERSION
+LABEL org.opencontainers.image.version=${VERSION}
 COPY --from=build /image /
 # A new volume takes its owner from this folder.
 COPY --from=build --chown=65532:65532 /volume/understudy /var/lib/understudy

@@ -1,6 +1,8 @@
 // Runs the commands of the manual's pages on upgrades and recovery, on machines with a network of their own.
+
 import { type Block, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
 import {
   blocksOf,
   describeManual,
@@ -152,7 +154,7 @@ describeManual('upgrades and recovery', () => {
     const [upgrade, check, goBack] = [next().commands, next().commands, next().commands];
     async function install(n: number, block: string): Promise<void> {
       const asked = await operator.run(n, `sudo() { echo "$@"; }\n${block}`);
-      if (asked.includes('NEW')) operator.installed.delete(n);
+      if (asked.includes(`-${manifest.version}.tgz`)) operator.installed.delete(n);
       else operator.installed.set(n, former);
       await operator.server(n).stop();
       await operator.follow(START_PLAIN, { on: [n] });
