@@ -1,8 +1,10 @@
 // init and certificate: make a cluster folder, and issue a client's certificate from it. Both work offline.
+
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLUSTER_FILES } from '@understudy/data-dir/internal/cluster-dir';
+import { MAX_VOTERS } from '@understudy/membership/internal';
 import type { Command } from 'commander';
 import { fromFlag } from '../backups/archive-flags.js';
 import { hostList, readClusterDir } from '../cluster-dir/read-cluster-dir.js';
@@ -21,7 +23,6 @@ interface InitFlags {
 }
 
 const CA_LIFETIME_MS = 100 * 365 * 86_400_000;
-const MAX_VOTERS = 9;
 
 export function addInitCommand(program: Command, { io }: RunContext): void {
   const append = (text: string, previous?: string): string => (previous ? `${previous},${text}` : text);

@@ -41,6 +41,8 @@ const MEANINGS: Record<Code, string> = {
   'over-size':
     'More machines vote than [`activeSize`](ladder.md#the-number-of-voters) asks for. An extra voter that leaves is not replaced.',
   'even-voters': 'Member commands have left an even number of voters, and you have not set `activeSize`.',
+  'less-tolerance':
+    'A member command, or its plan, ends with a lower failure tolerance than before. The status never has this problem.',
   'standby-drained':
     'A machine that you drained, replaced or removed still runs. Stop it, or run the printed command to make it a spare.',
   paused: '`ctl pause` has stopped all automatic changes of members.',

@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { hostOf, isWildcard } from '@understudy/cluster/internal/peers';
 import { ConfigError } from '@understudy/data-dir';
 import { CLUSTER_FILES, machineName, parseHost } from '@understudy/data-dir/internal/cluster-dir';
+import { MAX_VOTERS } from '@understudy/membership/internal';
 import { isLocalOnly, isOfThisMachine } from '../net/address-kinds.js';
 import { withDefaults } from './defaults.js';
 import { conflictError } from './flag-errors.js';
@@ -29,7 +30,6 @@ export interface ClusterDirConfig {
 /** Only machines' certificates have this name, so the peer port accepts no client's. */
 const MACHINE_MARK = 'machine.understudy.invalid';
 const METRICS_PORT = 2381;
-const MAX_VOTERS = 9;
 
 /** The options with those that the folder stands for. `ownHost` is from `findOwnHost`. Throws ConfigError. */
 export function clusterDirOptions(

@@ -146,6 +146,7 @@ const KINDS = {
   ],
   'over-size': ['info', 'There are more voters than activeSize', ''],
   'even-voters': ['info', 'The number of voters is even', ''],
+  'less-tolerance': ['warning', '', ''],
   'standby-drained': ['info', 'is not activated, since an operator removed the member at its address', ''],
   paused: ['info', 'The automation is paused, so no failed voter is replaced', 'Run "ctl resume".', ['resume']],
   'waits-for-size': ['info', 'will wait as a learner', ''],

@@ -1,9 +1,11 @@
 /** Finds problems that do no harm yet, but would when something else fails. */
+
 import { shortfallsOf } from '../fitness/shortfall.js';
 import { describeReasons, verdictOf } from '../fitness/verdict.js';
 import type { Policy } from '../policy/policy.js';
 import { brokenLinks } from '../rules/tolerance.js';
 import { type ClusterView, describeMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+import { formatId } from '../view/format-id.js';
 import type { StandbyView } from '../view/standby-view.js';
 import { crowdedZones } from './crowded-zones.js';
 import { type Problem, problemOf } from './problem.js';
@@ -65,10 +67,7 @@ function fitnessProblems(view: ClusterView, machine: MemberView | StandbyView): 
   const code = verdict.state === 'unfit' ? 'unfit' : 'limits-cluster';
   const reasons = code === 'unfit' ? verdict.reasons : shortfallsOf(view, machine);
   if (reasons.length === 0) return [];
-  const subject =
-    'id' in machine
-      ? machine
-      : { name: machine.name, registration: machine.registrationId.toString(16).padStart(16, '0') };
+  const subject = 'id' in machine ? machine : { name: machine.name, registration: formatId(machine.registrationId) };
   return [
     { ...problemOf(code, subject, describeReasons(reasons)), remedy: reasons.map(({ remedy }) => remedy).join(' ') },
   ];

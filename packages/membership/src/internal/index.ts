@@ -10,7 +10,7 @@ export { commandLine, setSize, withCommand } from '../diagnosis/remedy.js';
 export { evenVoterProblems, overSizeProblems, sizeChosenBy, underSizeProblems } from '../diagnosis/voter-count.js';
 export { lostProblem, sizeProblems, unstartedProblem } from '../diagnosis/waiting.js';
 export { urgentLearners } from '../planner/urgent-learners.js';
-export { definedSettings, faultOfPolicy, POLICY_RANGES, type SparePolicy } from '../policy/policy.js';
+export { definedSettings, faultOfPolicy, MAX_VOTERS, POLICY_RANGES, type SparePolicy } from '../policy/policy.js';
 export { fallsBehind, hasRun, isStarting, stallDueAt } from '../rules/down-time.js';
 export { paceOf, staysSlow } from '../rules/pace.js';
 export { isInSync } from '../rules/promote-check.js';

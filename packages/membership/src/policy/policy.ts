@@ -91,9 +91,11 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const MONTH_MS = 30 * 24 * HOUR_MS;
 
+export const MAX_VOTERS = 9;
+
 /** The minimum and maximum of each number that has a fixed range. */
 export const POLICY_RANGES = {
-  activeSize: [1, 9],
+  activeSize: [1, MAX_VOTERS],
   stabilizationTimeMs: [0, HOUR_MS],
   maxLearners: [1, 64],
   maxReaders: [0, 64],

@@ -2,8 +2,10 @@
  * The cluster as its leader sees it at one moment, as a plain value. The checks and the planner decide from this alone,
  * so one view always gives one answer. All times are of the clock that also gives the planner its `nowMs`.
  */
+
 import type { RaisedAlarm } from './alarm.js';
 import type { MemberFault } from './fault.js';
+import { formatId } from './format-id.js';
 import type { Inspection, StateSize } from './inspection.js';
 import type { MemberHealth } from './member-health.js';
 import type { Replicas } from './replicas.js';
@@ -20,6 +22,8 @@ export type ReplicationState = 'probe' | 'replicate' | 'snapshot';
 export interface ProtocolRange {
   readonly min: number;
   readonly max: number;
+  /** The version of its program, for operators. The planner does not read it. */
+  readonly release?: string;
 }
 
 /** How much of a snapshot is sent. */
@@ -226,7 +230,7 @@ export function isAutomations({ origin, promotion }: MemberView): boolean {
 
 /** A member's label in messages: its name, if it has one, and its id in 16 hex digits. */
 export function describeMember(member: { readonly id: number; readonly name: string }): string {
-  const id = member.id.toString(16).padStart(16, '0');
+  const id = formatId(member.id);
   return member.name === '' ? `member ${id}` : `${member.name} (${id})`;
 }
 

@@ -2,8 +2,10 @@
  * A standby as the leader knows it, from the replicated registry and from its connection. A standby is not part of any
  * quorum and decides nothing: the leader chooses which one is activated.
  */
+
 import type { ProtocolRange } from './cluster-view.js';
 import { describeMember } from './cluster-view.js';
+import { formatId } from './format-id.js';
 import type { Inspection } from './inspection.js';
 
 /** What a standby is kept, or activated, for. */
@@ -66,5 +68,5 @@ export interface StandbyView {
 /** A standby's label in messages: its name, if it has one, and its registration id in hex. */
 export function describeStandby(standby: StandbyView): string {
   const { registrationId: id, name } = standby;
-  return `standby ${name === '' ? id.toString(16).padStart(16, '0') : describeMember({ id, name })}`;
+  return `standby ${name === '' ? formatId(id) : describeMember({ id, name })}`;
 }

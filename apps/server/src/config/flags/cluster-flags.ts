@@ -1,5 +1,7 @@
 /** Flags for joining a cluster or starting a new one. */
+
 import { DEFAULT_CLUSTER_TOKEN } from '@understudy/data-dir';
+import { MAX_VOTERS } from '@understudy/membership/internal';
 import { type FlagGroup, INTERVAL_RANGE_MS } from './flag.js';
 
 export const CLUSTER_FLAGS: FlagGroup = {
@@ -74,7 +76,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       own: true,
       kind: 'count',
       value: 'count',
-      range: [1, 9],
+      range: [1, MAX_VOTERS],
       default: 3,
       indirect: true,
       help: 'maximum number of voters in a StatefulSet, an odd number; additional pods become standbys',

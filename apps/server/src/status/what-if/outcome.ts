@@ -95,10 +95,7 @@ function warningsOf(before: Model, end: Model): Problem[] {
 function lostTolerance(before: Model, end: Model): Problem[] {
   const [from, to] = [failureTolerance(before), failureTolerance(end)];
   if (to >= from) return [];
-  const problem = {
-    ...problemOf('other', null, `The failure tolerance falls from ${from} to ${to}`),
-    code: 'less-tolerance',
-  };
+  const problem = problemOf('less-tolerance', null, `The failure tolerance falls from ${from} to ${to}`);
   const size = 2 * from + 1;
   if (votersOf(end).length >= size || sizeChosenBy(end, end.policy) === 'replicas')
     return [{ ...problem, remedy: 'Repair or replace the voters that are down or slow.' }];

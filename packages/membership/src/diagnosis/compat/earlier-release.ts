@@ -2,6 +2,7 @@
  * The only parser of status texts. Earlier releases send some facts only as sentences, whose wording can no longer
  * change. It must never be given an answer that has typed problems.
  */
+import { formatId } from '../../view/format-id.js';
 import { type Problem, problemOf } from '../problem.js';
 
 interface EarlierStatus {
@@ -31,7 +32,7 @@ export function parseEarlierStatus(status: EarlierStatus): EarlierFacts {
     line.startsWith('hold: ') || line.startsWith(PAUSED) || actions.some(({ text }) => text === line);
   const problems = [...explain.slice(1).filter((line) => !isPlan(line)), ...faults].map((line) => {
     const [, who, cause] = /^member (.+?) cannot be reached: (.*)$/s.exec(line) ?? [];
-    const member = members.find(({ id, name }) => (name || id.toString(16).padStart(16, '0')) === who);
+    const member = members.find(({ id, name }) => (name || formatId(id)) === who);
     if (member !== undefined) return problemOf('unreachable', member, cause);
     return problemOf(line.startsWith('the cluster has version ') ? 'version-pending' : 'other', null, line);
   });
