@@ -20,6 +20,12 @@ async function init(atMs = Date.now()): Promise<Record<string, string>> {
   return Object.fromEntries(fs.readdirSync(folder).map((name) => [name, fs.readFileSync(join(folder, name), 'utf8')]));
 }
 
+it('the password of a new folder has 128 random bits, and its backup key 256', async () => {
+  const [one, other] = [await init(), await init()];
+  expect([one['root.password'], one['backup.key']].join('')).toMatch(/^[0-9a-f]{32}\n[0-9a-f]{64}\n$/);
+  expect(other['root.password']).not.toBe(one['root.password']);
+});
+
 function folderWith(files: Files): string {
   const folder = fs.mkdtempSync(join(root, 'copy-'));
   for (const [name, content] of Object.entries(files)) {

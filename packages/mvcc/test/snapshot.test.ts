@@ -67,7 +67,7 @@ test('a truncated file is refused as damaged, wherever it ends', async () => {
   await expect(readSnapshot(one(longer), prefix)).rejects.toMatchObject({ code: 'damaged-snapshot' });
 });
 
-test('a file is read wherever in a block its last record ends', async () => {
+test('a snapshot is readable at every offset of its last record', async () => {
   const { records, header } = await file();
   for (let length = 0; length < 512; length++) {
     const chunks = writeSnapshot({ ...header, memberId: 'm'.repeat(length) }, one(records));

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { COPY_KINDS, SLOWDOWN_KINDS } from '../src/slowness/plan.js';
 import { campaignRuns } from './campaign-runs.js';
 
-const SEEDS = sized({ smallest: 40, full: 300 });
+const SEEDS = sized({ smallest: 45, full: 300 });
 const MIN_OF_EACH_KIND = sized({ smallest: 1, full: 10 });
 
 test('slowdowns cost no lease and no read, and move only slow leaders', { timeout: 3_600_000 }, async () => {

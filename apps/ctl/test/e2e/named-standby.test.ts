@@ -36,7 +36,7 @@ it('the status says how to use the standbys', async () => {
     .toMatch(/eligible standbys wait.*"ctl policy set activeSize=3"/s);
 });
 
-it('the policy tells a size that the leader recorded', async () => {
+it('"policy get" shows that the leader recorded the size', async () => {
   expect((await run('policy get activeSize')).stdout).toBe('activeSize=1 (default auto), recorded by the leader\n');
 });
 

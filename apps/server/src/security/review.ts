@@ -1,6 +1,7 @@
 /**
  * Checks that no machine admits a caller whom a voter refuses, and sums up what protects the cluster. Each machine is
- * compared with each voter, so two voters with the same mistake do not hide each other. Pure.
+ * compared with each voter, so two voters with the same mistake do not hide each other. The exceptions are logins by
+ * certificate and token keys, which count only if no voter shares them. Pure.
  */
 import { type Problem, problemOf } from '@understudy/membership';
 import type { ClusterSecurity, PortSecurity } from '@understudy/protocol';

@@ -10,7 +10,7 @@ import { type TimerWheel, Waiter } from './timer-wheel.js';
 
 export type ReadDone = (error: RaftNodeError | null, index: number) => void;
 
-/** The local index that must reach the confirmed one. */
+/** Whether a read waits for the commit index or for the applied index. */
 export type ReadStage = 'committed' | 'applied';
 
 export class PendingRead extends Waiter {

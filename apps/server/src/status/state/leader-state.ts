@@ -100,7 +100,8 @@ export class LeaderState {
       return { ...state, status, problems };
     } catch (error) {
       if (!isOfEarlierRelease(error)) return null;
-      // Its methods are forwarded one by one. It does not tell which users it has, so this member must have them all.
+      // The leader runs an earlier release, so its status is assembled from single calls. It does not report its users,
+      // so this member must have them all.
       await member.readBarrier({ raw: null, timeoutMs: this.#answerMs });
       return this.assemble();
     }
