@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,6 +28,13 @@ describe.skipIf(lacks('openssl'))('the files of TLS', () => {
     wrong({ keyFile: two.keyFile }, `--peer-key-file: ${two.keyFile}: the private key does not belong`);
     wrong({ certFile: one.keyFile }, `--peer-cert-file: ${one.keyFile}: a private key and no certificate`);
     wrong({ trustedCaFile: two.keyFile }, `--peer-trusted-ca-file: ${two.keyFile}: a private key and no certificate`);
+  });
+
+  it('are refused by name if the key is too short for this Node', () => {
+    const [certFile, keyFile] = [join(directory, 'weak.crt'), join(directory, 'weak.key')];
+    const request = ['req', '-x509', '-newkey', 'rsa:512', '-nodes', '-subj', '/CN=weak'];
+    execFileSync('openssl', [...request, '-out', certFile, '-keyout', keyFile], { stdio: 'ignore' });
+    expect(() => load({ certFile, keyFile })).toThrow(`--peer-cert-file: ${certFile}: Node ${process.version} refuses`);
   });
 
   it('may trust single certificates, with a warning', () => {

@@ -4,7 +4,7 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import type { SecureVersion } from 'node:tls';
+import { createSecureContext, type SecureVersion } from 'node:tls';
 import { type KeyPair, readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import { watchLocalAddresses } from './certificate-maker.js';
 import { type Expiry, endOf, expiryOf, issuersOf, lastToExpire } from './expiry.js';
@@ -80,6 +80,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
   try {
     const own = readKeyPair(certFile, keyFile);
     const { certificate, cert, key } = own;
+    refuseWeakKey(own, certFile);
     const dialling = clientCertFile === '' ? own : readKeyPair(clientCertFile, clientKeyFile);
     const authorities = trustedCaFile === '' ? [] : readCertificates(trustedCaFile);
     const noAuthority = `${flag('trusted-ca-file')}: ${trustedCaFile}: no CA certificate in it`;
@@ -115,6 +116,16 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     };
     const [name = 'cert-file'] = Object.entries({ ...flags, ...others }).find(([, one]) => one === file) ?? [];
     throw flagError(`${prefix}${name}`, message);
+  }
+}
+
+/** Each Node has its own limits, such as on the length of an RSA key. Without this check, the port would fail to listen. */
+function refuseWeakKey({ cert, key }: KeyPair, file: string): void {
+  try {
+    createSecureContext({ cert, key });
+  } catch (error) {
+    const message = `${file}: Node ${process.version} refuses this certificate: ${(error as Error).message}`;
+    throw Object.assign(new Error(message), { file });
   }
 }
 
