@@ -67,6 +67,7 @@ jobs:
           - robustness
           - clients
           - programs
+          - newest-node
           - operations
     env:
       PART: ${{ matrix.part }}

@@ -72,6 +72,10 @@ const PARTS = {
     about: 'Patroni, a Go program and kube-apiserver while every machine is replaced',
     paths: /^tools\/compat\/test\/e2e\/programs\./,
   },
+  'newest-node': {
+    about: 'the ports, the peer transport and typed states on the newest Node',
+    paths: /\/newest-node\./,
+  },
   operations: { about: 'bootstrap, upgrades, the tour, and everything else', paths: /^/ },
 } as const satisfies Record<string, Part>;
 
