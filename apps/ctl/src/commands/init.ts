@@ -1,5 +1,4 @@
 // init and certificate: make a cluster folder, and issue a client's certificate from it. Both work offline.
-
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

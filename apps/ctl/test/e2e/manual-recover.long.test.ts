@@ -1,5 +1,4 @@
 // Runs the commands of the manual's pages on upgrades and recovery, on machines with a network of their own.
-
 import { type Block, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };

@@ -1,5 +1,4 @@
 /** Machines that an operator has taken out and that still run, with the command that brings them back. */
-
 import { checkAddMember } from '../commands/add-check.js';
 import type { Policy } from '../policy/policy.js';
 import type { ClusterView } from '../view/cluster-view.js';

@@ -1,5 +1,4 @@
 /** How a suggested command refers to a member. */
-
 import type { MemberView } from '../view/cluster-view.js';
 import { formatId } from '../view/format-id.js';
 

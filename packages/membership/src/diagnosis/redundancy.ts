@@ -1,5 +1,4 @@
 /** Finds problems that do no harm yet, but would when something else fails. */
-
 import { shortfallsOf } from '../fitness/shortfall.js';
 import { describeReasons, verdictOf } from '../fitness/verdict.js';
 import type { Policy } from '../policy/policy.js';

@@ -3,6 +3,7 @@
  * operator who asks for 20 voters and silently gets 9 would count on failures that the cluster cannot take.
  */
 import type { PromoteTriggers } from '../view/cluster-view.js';
+import { DEFAULT_LEARNER_STALL_MS } from '../view/progress.js';
 import { formatDuration } from './duration.js';
 
 export interface Policy {
@@ -106,8 +107,6 @@ export const POLICY_RANGES = {
   removalWindowMs: [SECOND_MS, MONTH_MS],
   standbySyncIntervalMs: [100, HOUR_MS],
 } as const;
-
-export const DEFAULT_LEARNER_STALL_MS = 5 * MINUTE_MS;
 
 /** Fills in defaults and checks ranges and relations. */
 export function resolvePolicy(given: PolicySettings = {}, basis: PolicyBasis = DEFAULT_POLICY_BASIS): PolicyResult {

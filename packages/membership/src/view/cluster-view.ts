@@ -2,7 +2,6 @@
  * The cluster as its leader sees it at one moment, as a plain value. The checks and the planner decide from this alone,
  * so one view always gives one answer. All times are of the clock that also gives the planner its `nowMs`.
  */
-
 import type { RaisedAlarm } from './alarm.js';
 import type { MemberFault } from './fault.js';
 import { formatId } from './format-id.js';

@@ -4,8 +4,9 @@
  * taken back when the snapshot fails or the lag grows again. So neither endless retries nor pauses between bursts of
  * writes hide a stall.
  */
-import { DEFAULT_LEARNER_STALL_MS } from '../policy/policy.js';
 import type { MemberHealth, MemberObservation, TrackContext } from './member-health.js';
+
+export const DEFAULT_LEARNER_STALL_MS = 5 * 60_000;
 
 /** How many lags are kept of the last `learnerStallMs`. */
 const SAMPLES = 20;

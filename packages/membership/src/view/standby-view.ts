@@ -2,7 +2,6 @@
  * A standby as the leader knows it, from the replicated registry and from its connection. A standby is not part of any
  * quorum and decides nothing: the leader chooses which one is activated.
  */
-
 import type { ProtocolRange } from './cluster-view.js';
 import { describeMember } from './cluster-view.js';
 import { formatId } from './format-id.js';

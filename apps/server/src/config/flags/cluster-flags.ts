@@ -1,5 +1,4 @@
 /** Flags for joining a cluster or starting a new one. */
-
 import { DEFAULT_CLUSTER_TOKEN } from '@understudy/data-dir';
 import { MAX_VOTERS } from '@understudy/membership/internal';
 import { type FlagGroup, INTERVAL_RANGE_MS } from './flag.js';

@@ -169,9 +169,9 @@ export class DefinedState<Data extends object = object> implements MemoryState {
     return new PartialDigest(this.#without(unsettled), JSON.stringify([this.shape, unsettled]));
   }
 
-  #without(keys: readonly string[]): Data {
-    const rest = keys.length === 0 ? this.data : { ...this.data };
-    for (const key of keys) Reflect.deleteProperty(rest, key);
+  #without(fields: readonly string[]): Data {
+    const rest = fields.length === 0 ? this.data : { ...this.data };
+    for (const field of fields) Reflect.deleteProperty(rest, field);
     return rest;
   }
 

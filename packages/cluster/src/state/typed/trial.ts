@@ -83,7 +83,7 @@ function findNewNaN<Data extends object>(
   return placesOfNaN(clean).find(({ path }) => paths.has(path))?.path;
 }
 
-/** Without the members of sets and the keys of maps, which cannot be replaced. */
+/** Leaves out a set's member and a map's key, which cannot be replaced. */
 function placesOfNaN(data: object): Place[] {
   const places: Place[] = [];
   const walk: Walk = new Walk(data, 'state', {
