@@ -2,7 +2,7 @@
  * Ranks the copies that a member sends. Clients come first, then copies that restore a voter, then the others. The rank
  * decides a copy's share of the learners' rate, and how long a queue it may build in the network.
  */
-import { type Message, type RawNode, StateType } from '@understudy/raft-core';
+import { entriesSize, type Message, type RawNode, StateType } from '@understudy/raft-core';
 
 /** The delay that a copy may add on its path, as a share of the election timeout. A longer one gets more of a link. */
 const REPAIR_DELAY = 1 / 4;
@@ -11,6 +11,8 @@ const OTHER_DELAY = 1 / 10;
 const MIN_TIMEOUT_MS = 1000;
 /** The share of the rate for another learner while a repair copies. */
 const OTHER_SHARE = 1 / 10;
+/** A probe of this size may be repeated on any link. Its entries save a round trip. */
+const SMALL_PROBE_BYTES = 2048;
 
 export interface CopyPrioritiesDeps {
   readonly raw: RawNode;
@@ -45,11 +47,11 @@ export class CopyPriorities {
   }
 
   /**
-   * Takes the entries out of an append that probes a peer which is far behind. The core repeats a probe at every
-   * heartbeat, so on a narrow link the copies of a large one would queue up before the first answer.
+   * Takes the entries out of a large append that probes a peer which is far behind. The core repeats a probe at every
+   * heartbeat, so on a narrow link its copies would queue up before the first answer.
    */
   trimProbe(append: Message): void {
-    if (append.entries.length === 0 || !this.#behind.has(append.to)) return;
+    if (!this.#behind.has(append.to) || entriesSize(append.entries) <= SMALL_PROBE_BYTES) return;
     const { progress } = this.deps.raw.status();
     if (progress.some(({ id, state }) => id === append.to && state === 'probe')) append.entries = [];
   }
