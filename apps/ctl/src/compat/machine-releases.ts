@@ -1,9 +1,10 @@
 // Fills in the releases that a status lacks, since its leader or its way to ctl has a server of 0.1.0. An upgrade needs
-// them just then. Every release names itself in the header `server` of its answer to /version.
+// them just then. They follow from the headers of each machine's answer to /version.
 
-import { get as httpGet, type IncomingMessage } from 'node:http';
+import { get as httpGet, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import type { ClusterState } from '@understudy/protocol';
+import { FIRST_RELEASE, FORWARDER_RELEASE_HEADER } from '@understudy/protocol/internal';
 import { memberEndpoints } from '../client-endpoints.js';
 import { type GlobalFlags, proofFor } from '../global-flags.js';
 
@@ -15,27 +16,36 @@ interface Machine {
   readonly release?: string | undefined;
 }
 
+type ReleaseIn = (headers: IncomingHttpHeaders) => string | undefined;
+
+const ofMember: ReleaseIn = ({ server }) => /^understudy\/(\S+)$/.exec(String(server))?.[1];
+const ofStandby: ReleaseIn = (headers) => String(headers[FORWARDER_RELEASE_HEADER] ?? FIRST_RELEASE);
+
 /** Never rejects. The release of a machine that does not answer stays unknown. */
 export async function withReleases(flags: GlobalFlags, state: ClusterState): Promise<ClusterState> {
   if (state.status === undefined) return state;
-  const complete = async <One extends Machine>(machine: One, isAsked: boolean): Promise<One> => {
+  const complete = async <One extends Machine>(machine: One, releaseIn: ReleaseIn): Promise<One> => {
     const [url] = memberEndpoints([machine], flags.endpoints);
-    if (machine.release !== undefined || !isAsked || url === undefined) return machine;
-    return { ...machine, release: await releaseAt(url, flags).catch(() => undefined) };
+    if (machine.release !== undefined || url === undefined) return machine;
+    return { ...machine, release: await versionHeaders(url, flags).then(releaseIn, () => undefined) };
   };
   const [members, standbys] = await Promise.all([
-    Promise.all(state.status.members.map((member) => complete(member, member.answers))),
-    Promise.all(state.standbys.map((standby, at) => complete(standby, standby.connected && at < MAX_ASKED_STANDBYS))),
+    Promise.all(state.status.members.map((member) => (member.answers ? complete(member, ofMember) : member))),
+    Promise.all(
+      state.standbys.map((standby, at) =>
+        standby.connected && at < MAX_ASKED_STANDBYS ? complete(standby, ofStandby) : standby,
+      ),
+    ),
   ]);
   return { ...state, status: { ...state.status, members }, standbys };
 }
 
-async function releaseAt(url: string, flags: GlobalFlags): Promise<string | undefined> {
+async function versionHeaders(url: string, flags: GlobalFlags): Promise<IncomingHttpHeaders> {
   const get = url.startsWith('https:') ? httpsGet : httpGet;
   const options = { ...proofFor(flags).tls, allowPartialTrustChain: true, agent: false };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(new URL('/version', url), { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve).on('error', reject);
   });
   response.destroy();
-  return /^understudy\/(\S+)$/.exec(String(response.headers['server']))?.[1];
+  return response.headers;
 }

@@ -145,6 +145,14 @@ async function expectRestoredKey(operator: Operator, { adapt }: Setup): Promise<
   expect((await operator.attempt(2, adapt('ctl get hello --rev 3'))).stderr).toContain('has been compacted');
 }
 
+/** What the status says while the machines `waiting` still run 0.1.0. */
+function releasesLine(waiting: readonly number[], all: readonly number[]): RegExp {
+  if (waiting.length === 0) return new RegExp(`All machines run Understudy ${manifest.version}`);
+  const names = (machines: readonly number[]): string => `n${machines.toSorted().join(', n')}`;
+  const upgraded = all.filter((n) => !waiting.includes(n));
+  return new RegExp(`Releases: 0.1.0 on ${names(waiting)}; ${manifest.version} on ${names(upgraded)}\\.`);
+}
+
 describeManual('upgrades and recovery', () => {
   it.skipIf(lacksReleases())('upgrades from the last release, and rolls back', async () => {
     const former = await releasedServer(releaseOf(4));
@@ -186,6 +194,7 @@ describeManual('upgrades and recovery', () => {
         await operator.server(n).stop();
         await operator.follow(start, { on: [n] });
         await operator.sees(5, /^(?!.*PROBLEMS).*Healthy.*n4 +standby +ready/s, `${ctl} 10.0.0.1:2379 status`);
+        await operator.sees(5, releasesLine([...operator.installed.keys()], machines), `${ctl} 10.0.0.1:2379 status`);
         for (const at of machines) await operator.run(5, `${ctl} 10.0.0.${at}:2379 put hello ${n}`);
         // The new release then leads machines of the former one.
         await operator.run(5, `${ctl} 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 move-leader n1`);

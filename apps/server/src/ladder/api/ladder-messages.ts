@@ -22,10 +22,8 @@ import {
   PlannedAction,
   StandbyEntry,
 } from '@understudy/protocol';
+import { FIRST_RELEASE } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';
-
-/** Only the servers of this release do not publish theirs. */
-const FIRST_RELEASE = '0.1.0';
 
 export function memberMessage(view: ClusterView, member: MemberView, record: MemberRecord, hold: string): LadderMember {
   const { track, snapshot, protocol } = member;
