@@ -39,10 +39,11 @@ it.each([
   [['0.2.0', '0.2.0', '0.2.0'], 'All machines run Understudy 0.2.0.'],
   [['0.10.0', '0.9.0', '0.10.0'], 'Releases: 0.9.0 on n2; 0.10.0 on n1, s1.'],
   [['0.2.0', undefined, '0.2.0'], 'Releases: 0.2.0 on n1, s1; unknown on n2.'],
+  [['0.2.0', '0.2.0', undefined], 'Releases: 0.2.0 on n1, n2; unknown on s1.'],
   [[undefined, undefined, undefined], undefined],
 ])('names the releases %j below the verdict', ([first, second, release], line) => {
   const members = [member(1, { release: first }), member(2, { release: second }), member(3, { started: false })];
-  const standbys = [StandbyEntry.create({ name: 's1', connected: true, release })];
+  const standbys = [StandbyEntry.create({ name: 's1', connected: release !== undefined, release })];
   expect(screenOf({ members }, { standbys }).match(/(All machines run|Releases:).*/)?.[0]).toBe(line);
 });
 

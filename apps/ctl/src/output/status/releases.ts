@@ -10,7 +10,7 @@ const MAX_NAMES = 9;
 export function releaseLines(members: readonly LadderMember[], standbys: readonly StandbyEntry[]): string[] {
   const machines = [
     ...members.flatMap((member) => (member.started ? { name: nameOf(member), release: member.release } : [])),
-    ...standbys.filter(({ connected, release }) => connected || release !== undefined),
+    ...standbys,
   ];
   const releases = [...new Set(machines.map(({ release = UNKNOWN }) => release))].sort(inNaturalOrder);
   if (releases.every((release) => release === UNKNOWN)) return [];
