@@ -181,7 +181,7 @@ const KINDS = {
   'migration-pending': [
     'warning',
     'Clients are refused until a migration from etcd opens this cluster, and none is running',
-    'Run "ctl migrate --from=URL". To use the cluster without one, start it with empty data directories and without --await-migration.',
+    'Run "ctl migrate --from=URL". To use the cluster without one, stop all servers, and start them with empty data directories and without --await-migration.',
   ],
   'cutover-interrupted': [
     'critical',
