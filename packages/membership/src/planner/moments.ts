@@ -4,7 +4,7 @@
  */
 
 import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, storesUntil, waitedForUntil } from '../rules/down-time.js';
-import { flappingUntil, moveBackoffUntil } from '../rules/flapping.js';
+import { flappingUntil, moveBackoffUntil, steadyFrom } from '../rules/flapping.js';
 import { paceDueAt, staysSlow } from '../rules/pace.js';
 import type { MemberView } from '../view/cluster-view.js';
 import { leaveMoments } from './leave.js';
@@ -24,8 +24,10 @@ export function nextMoment(situation: Situation): number | null {
     for (const { track } of situation.learners) consider(paceDueAt(track, policy));
   for (const { atMs } of view.removals) consider(atMs + policy.removalWindowMs);
   for (const { connected, lastSeenMs } of view.standbys) if (!connected) consider(lastSeenMs + policy.removeDelayMs);
-  if (situation.voters.some(({ answers }) => !answers))
+  if (situation.voters.some(({ answers }) => !answers)) {
+    for (const learner of situation.learners) consider(steadyFrom(learner, policy));
     for (const standby of view.standbys) if (!standby.connected) consider(reconnectDueAt(view, standby));
+  }
   for (const atMs of leaveMoments(situation)) consider(atMs);
   return nextMs === Number.POSITIVE_INFINITY ? null : nextMs;
 }

@@ -7,7 +7,7 @@
 
 import { formatDuration } from '../policy/duration.js';
 import { failoverDueAt } from '../rules/down-time.js';
-import { hasRecentOutage } from '../rules/flapping.js';
+import { steadyFrom } from '../rules/flapping.js';
 import { cutOffFrom } from '../rules/quorum.js';
 import { describeMember, findMember } from '../view/cluster-view.js';
 import { type Assignment, lacksPace, type Readiness } from './assignment.js';
@@ -39,11 +39,12 @@ function planOne(situation: Situation, { need, learner }: Assignment, readiness:
   } else if (voter.answers) {
     const text = `${need.text}; ${describeMember(learner)} takes its place when it does so next`;
     return hold(holdMember(voter, 'flapping', text));
-  } else if (hasRecentOutage(learner, situation.policy, situation.nowMs)) {
+  } else {
     // Where all machines stall alike, as on shared storage, an early swap gains nothing.
-    const dueAtMs = failoverDueAt(voter, situation.policy);
+    const { policy, nowMs } = situation;
+    const dueAtMs = Math.min(failoverDueAt(voter, policy) ?? nowMs, steadyFrom(learner, policy));
     const text = `${need.text}; ${describeMember(learner)} was unreachable too, and takes its place only after a full outage`;
-    if (dueAtMs !== null && situation.nowMs < dueAtMs) return hold(holdMember(voter, 'flapping', text, dueAtMs));
+    if (nowMs < dueAtMs) return hold(holdMember(voter, 'flapping', text, dueAtMs));
   }
   const text = `swap: ${describeMember(learner)} becomes a voter in place of ${describeMember(voter)}, since ${need.text}`;
   const ids = { promoteId: learner.id, demoteId: voter.id };

@@ -17,9 +17,9 @@ function windowOf({ stabilizationTimeMs }: Policy): number {
   return Math.max(MIN_WINDOW_MS, stabilizationTimeMs * WINDOW_STABILIZATIONS);
 }
 
-/** Whether the member has had an outage within the window, and so may be about to flap too. */
-export function hasRecentOutage({ track }: MemberView, policy: Policy, nowMs: number): boolean {
-  return track.falls.some((fallMs) => nowMs - fallMs < windowOf(policy));
+/** When the member's last outage leaves the window. Until then it may be about to flap too. */
+export function steadyFrom({ track }: MemberView, policy: Policy): number {
+  return (track.falls.at(-1) ?? Number.NEGATIVE_INFINITY) + windowOf(policy);
 }
 
 /** When the member stops counting as flapping if it has no further outage; null if it is not flapping. */
