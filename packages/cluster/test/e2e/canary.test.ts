@@ -95,6 +95,8 @@ it('a bug that only the canary has does not claim that its command was not appli
     release('players', (state) => (state['guests'] as Set<string>).size),
     { version: 2 },
   );
+  // Until then, the leader applies the canary's commands and answers them.
+  await canary.ready(PATIENT);
   await expect(canary.propose('join', 'late', PATIENT)).rejects.toMatchObject({ code: 'refused', outcome: 'unknown' });
   expect(await namesAt(b, 'players')).toContain('late');
 });
