@@ -8,7 +8,7 @@ export function machineFacts(): string {
   const changes = git('status', '--porcelain', '--', ':/', ':/!docs', ':/!tools/bench/figures.json');
   return [
     `commit ${git('rev-parse', '--short', 'HEAD')}${changes === '' ? '' : ' with uncommitted changes'}`,
-    `Node ${process.versions.node}`,
+    `Node ${process.versions.node} ${process.env['NODE_OPTIONS'] ?? ''}`.trim(),
     `${cpus().length} x ${cpu?.model.trim() ?? 'unknown CPU'}`,
     `${Math.round(totalmem() / 1024 ** 3)} GiB`,
     `Linux ${release()}`,

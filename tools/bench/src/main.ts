@@ -2,7 +2,6 @@
  * `npm run bench`: real clusters on this machine, every write synced by a quorum, load from a process of its own. Where
  * `etcd` is installed, the same on it, and all ratios at the end; without it, our figures alone.
  */
-import { benchReplacement } from './replacement.js';
 import './tested-server.js';
 
 import { existsSync, writeFileSync } from 'node:fs';
@@ -33,6 +32,7 @@ import { offload } from './offload.js';
 import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
 import { benchReaders } from './readers.js';
+import { benchReplacement } from './replacement.js';
 import { benchRequestCounts } from './request-counts.js';
 import { bytesWritten, restartAfterStop, restartsAfterKill } from './restart.js';
 import { benchScrubber } from './scrubber.js';
