@@ -1,7 +1,7 @@
 FROM docker.io/library/node:24-slim
 WORKDIR /app
 COPY vendor vendor
-RUN echo '{ "type": "module" }' > package.json && npm install --no-audit --no-fund ./vendor/*-0.1.0.tgz
+RUN echo '{ "type": "module" }' > package.json && npm install --no-audit --no-fund ./vendor/*-0.2.0.tgz
 COPY app.js ./
 USER node
 EXPOSE 3000
