@@ -12,6 +12,7 @@ export { type LinkedMember, Links } from './links.js';
 export { Machines, whyNoMachines } from './machines.js';
 export { type Block, expectOutput, readBlocks } from './page-blocks.js';
 export {
+  LAST_RELEASE,
   lacksReleases,
   RELEASES,
   type Release,

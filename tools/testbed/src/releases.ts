@@ -18,6 +18,9 @@ export interface Release {
   readonly commit: string;
 }
 
+/** The only release that runs beside this code. */
+export const LAST_RELEASE: Release = { version: 5, commit: 'ea9318a7' };
+
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [
   { version: 1, commit: '11490d5' },
@@ -28,6 +31,7 @@ export const RELEASES: readonly Release[] = [
   { version: 5, commit: '8026985c' },
   { version: 5, commit: '8ff52d69' },
   { version: 5, commit: 'de063485' },
+  LAST_RELEASE,
 ];
 
 /** The release that introduced the version. */
