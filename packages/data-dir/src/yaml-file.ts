@@ -6,9 +6,6 @@ import { ConfigError } from './config-error.js';
 /** A file with every flag and a comment on each has a tenth of this. */
 const MAX_BYTES = 256 * 1024;
 const MAX_ALIASES = 100;
-/** Invisible characters that are pasted with text from web pages or documents. YAML treats them as letters. */
-const INVISIBLE = /[\u00a0\u2000-\u200f\u2028\u2029\u202f\u205f\u2060\u3000\ufeff]/;
-const MARKDOWN_FENCE = /^\s*(```|~~~)/;
 
 export interface YamlFile {
   /** Every scalar is text as it was typed, or null. */
@@ -31,10 +28,7 @@ export function readYaml(file: string): YamlFile {
     return parse(text);
   } catch (error) {
     const why = error instanceof RangeError ? 'it is nested too deeply' : (error as Error).message.split('\n')[0];
-    throw ConfigError.forFlag(
-      'config-file',
-      `${file} is not YAML: ${fenceIn(text) ?? invisibleCharacterIn(text) ?? why?.slice(0, 200)}`,
-    );
+    throw ConfigError.forFlag('config-file', `${file} is not YAML: ${why?.slice(0, 200)}`);
   }
 }
 
@@ -67,18 +61,4 @@ function refuseDuplicateKeys(document: Document, errorAt: (offset: number, why: 
       }
     },
   });
-}
-
-/** The position of a Markdown fence, in words; null if there is none. */
-function fenceIn(text: string): string | null {
-  const at = text.split('\n').findIndex((line) => MARKDOWN_FENCE.test(line));
-  return at < 0 ? null : `line ${at + 1} is a Markdown code fence; remove the fences around the settings`;
-}
-
-/** The position of an invisible character, in words; null if there is none. */
-function invisibleCharacterIn(text: string): string | null {
-  const at = text.search(INVISIBLE);
-  if (at < 0) return null;
-  const code = text.charCodeAt(at).toString(16).toUpperCase().padStart(4, '0');
-  return `line ${text.slice(0, at).split('\n').length} has the character U+${code}, which is invisible or looks like a space`;
 }

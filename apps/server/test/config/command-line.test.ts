@@ -351,7 +351,7 @@ describe('a configuration file', () => {
     ['&a {<<: *a}', /is not YAML: /],
     ['name: a\nzone: z\nname: b', /line 3: "name" is given twice/],
     ['name: a\n---\nzone: z', /line 2: a second document begins/],
-    ['zone: a\nname:\u00a0n1', /is not YAML: line 2 has the character U\+00A0/],
+    ['zone: a\nname:\u00a0n1', /is not YAML: line 2: /],
   ])('is refused for %j', (text, error) => {
     expect(() => configOf([written(text)])).toThrow(error);
   });

@@ -71,9 +71,12 @@ it.each([
   );
 });
 
-it.each(['```yaml\nname: a\n```\n', 'name: a\r\n```\r\n', '~~~\nname: a\n~~~'])('the fence in %j is named', (text) => {
-  expect(() => fromYaml(text)).toThrow(/line \d is a Markdown code fence/);
-});
+it.each(['```yaml\nname: a\n```\n', 'name: a\r\n```\r\n', '~~~\nname: a\n~~~'])(
+  'the fence in %j is refused by its line',
+  (text) => {
+    expect(() => fromYaml(text)).toThrow(/is not YAML: line \d: /);
+  },
+);
 
 it('the shared flags give another machine the same configuration, also beside the same flags', () => {
   const shared = FLAGS.filter((flag) => flag.shared === 'value');
