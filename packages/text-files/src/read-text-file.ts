@@ -4,13 +4,11 @@ import { TextFileError } from './text-file-error.js';
 
 const CHUNK_BYTES = 64 * 1024;
 
-/** The decoded text of a file. Throws a TextFileError that names the file. */
-export function readTextFile(file: string): string;
-/** @param maxBytes a longer file is refused, and not read further; by default there is no limit */
-export function readTextFile(file: string, maxBytes?: number): string;
-export function readTextFile(file: string, ...rest: unknown[]): string {
-  // `files.map(readTextFile)` passes an index and the array. That index is not a limit.
-  const maxBytes = rest.length === 1 && typeof rest[0] === 'number' ? rest[0] : undefined;
+/**
+ * The decoded text of a file. Throws a TextFileError that names the file.
+ * @param maxBytes a longer file is refused, and not read further; by default there is no limit
+ */
+export function readTextFile(file: string, maxBytes?: number): string {
   return decodeFile(file, readBytes(file, maxBytes));
 }
 

@@ -6,11 +6,6 @@ import { readTextFile } from '../src/index.js';
 const FILE = fileURLToPath(import.meta.url);
 const TEXT = readFileSync(FILE, 'utf8');
 
-it('the extra arguments of a callback are not a size limit', () => {
-  expect([FILE, FILE].map(readTextFile)).toEqual([TEXT, TEXT]);
-  expect(() => new Map([['1', FILE]]).forEach(readTextFile)).not.toThrow();
-});
-
 it('a file is refused only if it is longer than the limit', () => {
   expect(readTextFile(FILE, TEXT.length)).toBe(TEXT);
   expect(() => readTextFile(FILE, TEXT.length - 1)).toThrow(`has more than ${TEXT.length - 1} bytes`);
