@@ -6,6 +6,9 @@ import { hostname, networkInterfaces } from 'node:os';
 
 export const CLUSTER_FILES = { settings: 'understudy.yaml', caCert: 'ca.crt', caKey: 'ca.key' } as const;
 
+/** The file of a data directory with the token of the folder that it was started with. */
+export const TOKEN_FILE = 'cluster-dir-token';
+
 /** The name of this machine, unless `--name` gives one. */
 export function machineName(): string {
   return hostname();

@@ -3,9 +3,7 @@ import { join } from 'node:path';
 import { dataDirectoryOf, readKnownMembers } from '@understudy/cluster/internal/directory';
 import { systemDisk } from '@understudy/store';
 import { readText } from '@understudy/store/internal';
-
-/** The file of the data directory with the token of the folder that it was started with. */
-export const TOKEN_FILE = 'cluster-dir-token';
+import { TOKEN_FILE } from './cluster-dir.js';
 
 /** The peer URLs of the directory's member; empty if they are unknown, and null if it has not run from a folder. */
 export async function peerUrlsInFolder(dataDir: string): Promise<readonly string[] | null> {

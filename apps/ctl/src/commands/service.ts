@@ -57,9 +57,9 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
     const { userName } = service;
     const installer = new Installer({ say, warn }, dryRun);
     if (userNamed(userName) === undefined) installer.run(USER_COMMAND);
-    installer.copyFolder(files, userName);
+    await installer.copyFolder(files, userName);
     if (backups !== undefined) prepareBackupDirectory(installer, backups, userName, folder.machines.length > 1);
-    installUnit(installer, service, environment.text, backups);
+    await installUnit(installer, service, environment.text, backups);
     if (start) await startService(installer, service);
     if (dryRun) say('This was a dry run. Nothing was changed.');
     if (refusal !== undefined) throw new CtlError(ExitCode.error, refusal);

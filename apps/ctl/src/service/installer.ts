@@ -1,7 +1,7 @@
 // The steps of `service install`. Each is printed, and left out in a dry run. A file is written only if it differs. It
 // is replaced atomically, and the former one is kept.
 import fs from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { CLUSTER_FILES } from '@understudy/data-dir/internal/cluster-dir';
 import { shellArgument } from '../output/join-environment.js';
 import { attempt, mustRun, ROOT, userNamed } from './system.js';
@@ -25,13 +25,13 @@ export class Installer {
     this.step(`Run ${command.map(shellArgument).join(' ')}`, () => mustRun(command));
   }
 
-  step(text: string, work: () => void): void {
+  step<Result>(text: string, work: () => Result): Result | undefined {
     this.output.say(text);
-    if (!this.isDryRun) work();
+    return this.isDryRun ? undefined : work();
   }
 
   /** `files` has paths within the folder. */
-  copyFolder(files: ReadonlyMap<string, Buffer>, userName: string): void {
+  async copyFolder(files: ReadonlyMap<string, Buffer>, userName: string): Promise<void> {
     // A dry run has not created the user.
     const user = userNamed(userName) ?? ROOT;
     const [parent, folder] = [dirname(INSTALLED_FOLDER), INSTALLED_FOLDER].map((path) =>
@@ -41,12 +41,12 @@ export class Installer {
     if (parent && (parent.mode & fs.constants.S_IXOTH) === 0) this.run(['chmod', 'a+x', dirname(INSTALLED_FOLDER)]);
     if (folder?.uid !== user.uid) this.run(['install', '-d', '-m', '700', '-o', userName, INSTALLED_FOLDER]);
     for (const [name, bytes] of files) {
-      this.write(join(INSTALLED_FOLDER, name), bytes, name.endsWith('.crt') ? 0o644 : 0o600, user);
+      await this.write(join(INSTALLED_FOLDER, name), bytes, name.endsWith('.crt') ? 0o644 : 0o600, user);
     }
   }
 
   /** Returns whether the file differed. */
-  write(path: string, bytes: Buffer, mode: number, owner = ROOT): boolean {
+  async write(path: string, bytes: Buffer, mode: number, owner = ROOT): Promise<boolean> {
     const former = attempt(() => ({ ...fs.statSync(path), bytes: fs.readFileSync(path) }));
     const isSame = former?.bytes.equals(bytes) === true;
     if (isSame && (owner === ROOT || (former.uid === owner.uid && (former.mode & 0o777) === mode))) return false;
@@ -55,18 +55,18 @@ export class Installer {
     const text = isSame
       ? `Set the owner and mode of ${path}`
       : `Write ${path}${former ? `, and keep the former as ${kept}` : ''}`;
-    this.step(text, () => {
+    await this.step(text, async () => {
       if (former && !isSame) {
         fs.mkdirSync(dirname(kept), { recursive: true, mode: 0o700 });
         fs.writeFileSync(kept, former.bytes, { mode: 0o600, flush: true });
       }
       if (!fs.existsSync(dirname(path))) mustRun(['install', '-d', dirname(path)]);
-      const unfinished = join(dirname(path), `.${basename(path)}.part`);
-      fs.rmSync(unfinished, { force: true });
-      fs.writeFileSync(unfinished, bytes, { flag: 'wx', mode: 0o600, flush: true });
-      fs.chownSync(unfinished, owner.uid, owner.gid);
-      fs.chmodSync(unfinished, mode);
-      fs.renameSync(unfinished, path);
+      const { writeFileAtomic } = await import('@understudy/store');
+      await writeFileAtomic(path, async (file) => {
+        await file.writeFile(bytes);
+        await file.chown(owner.uid, owner.gid);
+        await file.chmod(mode);
+      });
     });
     return true;
   }

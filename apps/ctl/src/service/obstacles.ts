@@ -1,7 +1,7 @@
 // Why the service cannot be installed on this machine, each reason with its remedy.
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { machineName } from '@understudy/data-dir/internal/cluster-dir';
+import { machineName, TOKEN_FILE } from '@understudy/data-dir/internal/cluster-dir';
 import { shellArgument } from '../output/join-environment.js';
 import type { Folder } from './folder-files.js';
 import { INSTALLED_FOLDER } from './installer.js';
@@ -62,8 +62,7 @@ function* dataElsewhere(dataDir: string, uid: number, folder: Folder): Generator
   const hasData = (directory: string): boolean => namesIn(directory).some((name) => name !== 'lost+found');
   const isOurs = (directory: string): boolean =>
     directory.endsWith(`/${machineName()}.${NAME}`) ||
-    attempt(() => readFileSync(join(directory, 'cluster-dir-token'), 'utf8')) ===
-      folder.setting('initial-cluster-token');
+    attempt(() => readFileSync(join(directory, TOKEN_FILE), 'utf8')) === folder.setting('initial-cluster-token');
   const nearby = ['.', dirname(dirname(resolve(folder.file)))]
     .flatMap((place) => namesIn(place).map((name) => resolve(place, name)))
     .filter((path) => path.endsWith(`.${NAME}`) && isOurs(path));

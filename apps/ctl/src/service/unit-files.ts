@@ -30,9 +30,14 @@ export function environmentOf(service: Service, zone: string | undefined) {
   return { text, variables };
 }
 
-export function installUnit(installer: Installer, service: Service, environment: string, backups?: string): void {
+export async function installUnit(
+  installer: Installer,
+  service: Service,
+  environment: string,
+  backups?: string,
+): Promise<void> {
   const { warn } = installer.output;
-  installer.write(ENVIRONMENT_FILE, Buffer.from(environment), 0o600);
+  await installer.write(ENVIRONMENT_FILE, Buffer.from(environment), 0o600);
   const settings: string[] = [];
   if (backups !== undefined && !`${backups}/`.startsWith(WRITABLE_BACKUPS)) {
     settings.push(`ReadWritePaths=${JSON.stringify(`-${backups.replaceAll('%', '%%')}`)}`);
@@ -44,12 +49,13 @@ export function installUnit(installer: Installer, service: Service, environment:
     settings.push('Type=simple', 'WatchdogSec=0');
   }
   const dropIn = ['# "ctl service install" writes this file.', '[Service]', ...settings, ''].join('\n');
-  let hasChanged = (settings.length > 0 || existsSync(DROP_IN)) && installer.write(DROP_IN, Buffer.from(dropIn), 0o644);
+  let hasChanged =
+    (settings.length > 0 || existsSync(DROP_IN)) && (await installer.write(DROP_IN, Buffer.from(dropIn), 0o644));
 
   const unit = shipped('understudy.service');
   // Such a line may say where the data is.
   const own = settingsIn(textOf(UNIT_FILE) ?? '').filter((line) => !settingsIn(unit).includes(line));
-  if (own.length === 0) hasChanged = installer.write(UNIT_FILE, Buffer.from(unit), 0o644) || hasChanged;
+  if (own.length === 0) hasChanged = (await installer.write(UNIT_FILE, Buffer.from(unit), 0o644)) || hasChanged;
   else
     warn(
       `${UNIT_FILE} is not updated, since it has settings of its own: ${own.join(', ')}. Move them to "systemctl edit understudy", delete that file, and run this again`,

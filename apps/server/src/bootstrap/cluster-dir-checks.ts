@@ -10,7 +10,7 @@ import {
 import { fetchAnswer, hostOf, MEMBERS_PATH } from '@understudy/cluster/internal/peers';
 import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import { ConfigError } from '@understudy/data-dir';
-import { TOKEN_FILE } from '@understudy/data-dir/internal';
+import { TOKEN_FILE } from '@understudy/data-dir/internal/cluster-dir';
 import { type Disk, systemDisk } from '@understudy/store';
 import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';

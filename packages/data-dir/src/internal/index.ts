@@ -1,6 +1,6 @@
 /** For Understudy's own packages. It may change in any release. */
 
 export { type CheckedLog, checkLog } from '../check-log.js';
-export { peerUrlsInFolder, TOKEN_FILE } from '../folder-traces.js';
+export { peerUrlsInFolder } from '../folder-traces.js';
 export { refuseRunningRestore } from '../restore-place.js';
 export { inspectRecovery, recover } from '../survivor.js';
