@@ -40,6 +40,13 @@ it('what is neither UTF-8 nor marked is refused, with its line', async () => {
   expect(() => decodeText(Buffer.from('cut off: ü').subarray(0, -1))).toThrow('line 1 is not UTF-8');
 });
 
+it('the replacement character is text, unless it stands for undecodable bytes', () => {
+  expect(decodeText(Buffer.from('a\ufffd'))).toBe('a\ufffd');
+  expect(decodeText(utf16('\ufeffa\ufffd'))).toBe('a\ufffd');
+  expect(() => decodeText(utf16('\ufeffa\n\ud800b'))).toThrow('line 2 is not UTF-8');
+  expect(() => decodeText(utf16('\ufeffab').subarray(0, -1))).toThrow('line 1 is not UTF-8');
+});
+
 it('a line comes as soon as it is complete, also before the input ends', async () => {
   let end = (): void => {};
   async function* typed() {

@@ -29,8 +29,8 @@ export function lacksListHeader(content: Uint8Array): boolean {
 }
 
 /**
- * The secrets that a file stands for. Its exact content is always one of them, since that is all that earlier releases
- * read. Throws ConfigError.
+ * The secrets that a file stands for. Its exact content is always one of them. Every release must derive the same
+ * secrets from a file, or a cluster would split during an upgrade. Throws ConfigError.
  */
 export function secretsIn(content: Uint8Array | null, file = 'the file'): Uint8Array[] {
   if (content === null) return [];

@@ -22,6 +22,14 @@ describe('a file without the header', () => {
     expect(read(Buffer.concat([Buffer.from(content), Buffer.from('\r\n')]))).toEqual([Buffer.from(content)]);
   });
 
+  it.each([`${A}\xfc\r\n${B}`, `\xff\xfe${A}\0\xd8${B}`, `\xff\xfe${A}a`])(
+    'has no second secret if it cannot be decoded (%#)',
+    (latin1) => {
+      const content = Buffer.from(latin1, 'latin1');
+      expect(read(content)).toEqual([content]);
+    },
+  );
+
   it('gets a warning if it looks like a list', () => {
     const warns = (content: string | Buffer) =>
       [...secretWarnings({ clusterSecret: Buffer.from(content), initialRootPassword: null })].length > 0;
@@ -42,11 +50,17 @@ describe('a list', () => {
   const list = `${HEADER}\n${A}\n\n# the next one\n  ${B}`;
   const windows = `\ufeff${list.replaceAll('\n', ' \r\n')}\r\n`;
 
-  it.each([list, windows, Buffer.from(windows, 'utf16le')])('has a secret on each line (%#)', (content) => {
-    expect(read(content).slice(0, -1).map(String)).toEqual([A, B]);
-  });
+  const utf16 = (end = '') => Buffer.from(windows + end, 'utf16le');
+  const appendedByShell = Buffer.concat([utf16(), Buffer.from('\n')]);
 
-  it('also has the secret that an earlier release reads from it', () => {
+  it.each([list, windows, utf16(), utf16().swap16(), utf16('# \ufffd'), appendedByShell])(
+    'has a secret on each line (%#)',
+    (content) => {
+      expect(read(content).slice(0, -1).map(String)).toEqual([A, B]);
+    },
+  );
+
+  it('also has its own content as a secret', () => {
     expect(read(`${list}\n`).map(String)).toContain(list);
   });
 

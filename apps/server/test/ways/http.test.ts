@@ -292,6 +292,15 @@ describeWays(['--cors=https://app.example', '--metrics=extensive'], (way) => {
     expect(await overWebSocket(saved(WATCH))).toContain('"created":true');
   });
 
+  it('text in a code page is refused, since it would become another password', async () => {
+    const latin1 = Buffer.from('{"name":"app","password":"Grün"}', 'latin1');
+    const refusal = 'neither UTF-8 nor UTF-16';
+    const added = await way.http('/v3/auth/user/add', latin1);
+    expect(added).toMatchObject({ status: 400, text: expect.stringContaining(refusal) });
+    expect(await stream(latin1)).toContain(refusal);
+    expect(await overWebSocket(latin1)).toContain(refusal);
+  });
+
   it('brackets without end are refused for their depth, in a stream before they have all arrived', async () => {
     const brackets = Buffer.alloc(3_000_000, '[');
     const answer = await way.http('/v3/kv/txn', brackets);

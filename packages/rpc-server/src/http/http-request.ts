@@ -2,8 +2,9 @@
 
 import type { IncomingMessage } from 'node:http';
 import { etcdErrors, RpcError, StatusCode } from '@understudy/protocol';
+import { StreamDecoder } from '@understudy/text-files/internal';
 import { addressOf } from './abuse-log.js';
-import { decodeJson, JsonDecoder } from './json-bytes.js';
+import { decodeJson, undecodable } from './json-bytes.js';
 import { JsonValues } from './json-values.js';
 
 /** A body that is one message arrives within this time. */
@@ -53,28 +54,34 @@ export interface ValueReader {
   onValue(text: string): boolean;
   /** The body has ended; not called after `onValue` has returned false. */
   onEnd(): void;
-  /** A value is longer than the limit. */
-  onTooLong(): void;
+  /** A value is longer than the limit, or is not text. */
+  onError(error: Error): void;
 }
 
 /** Reads JSON values that follow each other. An incomplete one at the end is passed on too. */
 export function readValues(request: IncomingMessage, maxBytes: number, reader: ValueReader): void {
   const values = new JsonValues();
-  const decoder = new JsonDecoder();
+  const decoder = new StreamDecoder();
   let wanted = true;
+  const refuse = (error: Error): void => {
+    wanted = false;
+    reader.onError(error);
+  };
   request.on('data', (chunk: Buffer) => {
     if (!wanted) return;
-    const complete = values.push(decoder.push(chunk));
+    const text = decoder.push(chunk);
+    if (text === null) return refuse(undecodable());
+    const complete = values.push(text);
     if (values.pending > maxBytes || complete.some((value) => value.length > maxBytes)) {
-      wanted = false;
-      reader.onTooLong();
-      return;
+      return refuse(RpcError.from(etcdErrors.requestTooLarge));
     }
     wanted = complete.every((value) => reader.onValue(value));
   });
   request.on('end', () => {
     if (!wanted) return;
-    const rest = values.rest() + decoder.end();
+    const text = decoder.end();
+    if (text === null) return refuse(undecodable());
+    const rest = values.rest() + text;
     if (rest === '' || reader.onValue(rest)) reader.onEnd();
   });
 }

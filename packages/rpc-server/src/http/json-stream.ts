@@ -66,7 +66,7 @@ export function serveJsonStream(
       return !answers.ended;
     },
     onEnd: () => handler.onHalfClose(),
-    onTooLong: () => fail(RpcError.from(etcdErrors.requestTooLarge)),
+    onError: fail,
   });
   return fail;
 }

@@ -1,0 +1,3 @@
+/** For Understudy's own packages. It may change in any release. */
+
+export { decodeBytes, StreamDecoder } from '../decode-bytes.js';
