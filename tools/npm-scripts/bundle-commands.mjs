@@ -34,7 +34,7 @@ const PACKAGES = {
     ]);
   },
   async server() {
-    const library = { index: 'apps/server/src/index.ts', 'testing/index': 'apps/server/src/testing/index.ts' };
+    const library = { index: 'apps/server/src/index.ts', 'internal/index': 'apps/server/src/internal/index.ts' };
     await writeBundles(join(ROOT, 'apps/server/dist'), [
       modules(library, dependenciesOf('apps/server')),
       consolePage(),

@@ -1,15 +1,11 @@
 // Packs every publishable package like `pnpm publish` and checks the result with publint, attw, checks of our own, and
 // a common installation. Exits with 1 if a check fails.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { lacksReleases, RELEASES, type Release } from '@understudy/testbed';
-import { ACCEPTED_CHANGES } from './src/accepted-changes.js';
 import { apiEntries, checkApi } from './src/api-report.js';
-import { breakingChanges } from './src/breaking-changes.js';
 import { checkInstalled } from './src/installed-packages.js';
-import { type ReleasedEntry, releasedEntries } from './src/released-entries.js';
 import { checkTarball, type PackedPackage, packPackage, publishablePackages, run } from './src/tarball.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -23,12 +19,6 @@ function report(what: string, findings: readonly string[]): void {
   for (const finding of findings) console.log(`  ${finding.replaceAll('\n', '\n  ')}`);
 }
 
-function changesSince({ name, report, reportPath }: ReleasedEntry): string[] {
-  return breakingChanges(report, readFileSync(join(root, reportPath), 'utf8'))
-    .map((change) => `${name}: ${change}`)
-    .filter((line) => !ACCEPTED_CHANGES.some((accepted) => accepted.test(line)));
-}
-
 try {
   await run(process.execPath, [join(root, 'tools/npm-scripts/bootstrap.mjs'), 'build'], root);
   report(
@@ -37,11 +27,6 @@ try {
       .flatMap(apiEntries)
       .flatMap((entry) => checkApi(entry, false)),
   );
-  // Each release has passed this check, so the last one has the names of all.
-  const { commit } = RELEASES.at(-1) as Release;
-  const released = lacksReleases() ? [] : releasedEntries(root, commit);
-  if (released.length === 0) console.log(`skipped the comparison with ${commit}: it needs the git history`);
-  else report(`public interfaces compatible with ${commit}`, released.flatMap(changesSince));
   const packages: PackedPackage[] = [];
   const waiting = publishablePackages(root);
   const work = async (): Promise<void> => {
@@ -52,10 +37,7 @@ try {
     }
   };
   await Promise.all(Array.from({ length: AT_A_TIME }, work));
-  report(
-    'all of them installed in an empty project',
-    checkInstalled(root, packages, join(folder, 'stranger'), released),
-  );
+  report('all of them installed in an empty project', checkInstalled(root, packages, join(folder, 'stranger')));
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -9,7 +9,7 @@ import { refuseRunningRestore } from '@understudy/data-dir/internal';
 import { refuseForgottenFolder } from './bootstrap/cluster-dir-checks.js';
 import { refuseNestedData } from './bootstrap/nested-data.js';
 import { type ParsedCommandLine, type ParsedFlags, parseOwnCommandLine } from './config/command-line.js';
-import { resolveFlags } from './config/config.js';
+import { resolveConfig } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
 import { type DiscoveredHosts, findOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
@@ -47,7 +47,7 @@ async function run(
   { onStopSignal, onStarted }: Launcher,
 ): Promise<number> {
   const terminal = process.stderr.isTTY === true;
-  const config = resolveFlags(parsed.flags, terminal, await awaitOwnHost(parsed.flags, terminal));
+  const config = resolveConfig(parsed.flags, terminal, await awaitOwnHost(parsed.flags, terminal));
   await refuseForgottenData(parsed.etcdVariables, config);
   await refuseForgottenFolder(config);
   await refuseRunningRestore(config.dataDir);

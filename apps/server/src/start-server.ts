@@ -4,9 +4,8 @@ import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
 import { admitToClusterDir, explainWaiting, refuseOtherData } from './bootstrap/cluster-dir-checks.js';
-import { type Config, completeConfig } from './config/config.js';
+import type { Config } from './config/config.js';
 import { withOptionNames } from './config/option-names.js';
-import type { PublicConfig } from './config/public-config.js';
 import { type Environment, systemEnvironment } from './environment.js';
 import { Generations } from './generations/generations.js';
 import type { GenerationOptions } from './generations/options.js';
@@ -31,7 +30,7 @@ export interface ServerDeps {
   readonly replicaSet?: ReplicaSet;
   /** As in `StartOptions`. */
   readonly generations?: GenerationOptions;
-  /** For tests: called with each `PeerMode` or `StandbyMode` of `@understudy/server/testing` when it begins. */
+  /** For tests: called with each `PeerMode` or `StandbyMode` of `@understudy/server/internal` when it begins. */
   readonly onMode?: (mode: object) => void;
 }
 
@@ -42,9 +41,9 @@ export interface ServerDeps {
  */
 export function startServer(options: StartOptions): Promise<ListeningServer>;
 /** The same, with the result of `resolveConfig`. Errors name flags. */
-export function startServer(deps: ServerDeps, config: PublicConfig): Promise<RunningServer>;
-export async function startServer(first: StartOptions | ServerDeps, given?: PublicConfig): Promise<ListeningServer> {
-  if (given !== undefined) return openServer(first as ServerDeps, completeConfig(given));
+export function startServer(deps: ServerDeps, config: Config): Promise<RunningServer>;
+export async function startServer(first: StartOptions | ServerDeps, given?: Config): Promise<ListeningServer> {
+  if (given !== undefined) return openServer(first as ServerDeps, given);
   try {
     const { logger, config } = await resolveStart(first);
     const server = await openServer({ ...first, logger }, config);

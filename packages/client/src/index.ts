@@ -109,11 +109,7 @@ export {
   type ScanOptions,
 } from './keyspace/keyspace.js';
 export type { Lock } from './keyspace/lock.js';
-export type {
-  /** @deprecated Use `OwnershipOptions`. */
-  OwnershipOptions as ClaimOptions,
-  OwnershipOptions,
-} from './keyspace/queue-entry.js';
+export type { OwnershipOptions } from './keyspace/queue-entry.js';
 export type { UpdateOptions, Updater } from './keyspace/update.js';
 export { type Bytes, type KeyRange, prefixEnd, toWireRange, type WireRange } from './kv/key-range.js';
 export { KeyValue, type KeyValueJson } from './kv/key-value.js';
@@ -131,13 +127,12 @@ export { type CompareOperator, compare, op, TxnBuilder, type TxnSpec } from './k
 export type { DeleteOp, GetOp, PutOp, ResultList, TxnOp, TxnResultOf } from './kv/txn-types.js';
 export { LeaseKeeper, type LeaseKeeperEvents, type LeaseKeeperOptions } from './leases/lease-keeper.js';
 export { type GrantOptions, Leases, type TimeToLiveOptions } from './leases/leases.js';
-export { EtcdGateway, type EtcdGatewayDeps, type EtcdGatewayOptions } from './mirror/etcd-gateway.js';
 export {
   Mirror,
   type MirrorOptions,
   type MirrorProgress,
 } from './mirror/mirror.js';
-export type { Difference, MirrorCheck, MirrorDestination } from './mirror/mirror-compare.js';
+export type { Difference, MirrorCheck } from './mirror/mirror-compare.js';
 export { Client } from './node/client.js';
 export { LiveView, type LiveViewEvents, type ViewOptions } from './watch/live-view.js';
 export { type WatchEvent, Watcher, type WatchOptions, type WatchUpdate } from './watch/watcher.js';

@@ -1,7 +1,7 @@
 // What plain JavaScript passes where TypeScript would have said no.
 import { KVService } from '@understudy/protocol';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Client, type ClientError, compare, EtcdGateway, op } from '../src/index.js';
+import { Client, type ClientError, compare, op } from '../src/index.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
 /** Takes anything, as a program without types does. */
@@ -75,7 +75,6 @@ describe('requests that are built without a call', () => {
     ],
     ['a client', () => new Client({ endpoints: ['a'], timeoutMs: 5 } as never), 'timeoutMs is not an option here'],
     ['options', () => new Client({ endpoints: ['a'] }, { timeout: 5 } as never), 'timeout is not an option here'],
-    ['a gateway', () => new EtcdGateway({ endpoint: 'http://a', ca: '' } as never), 'ca is not an option here'],
   ])('throw if %s is invalid', (_what, make, message) => {
     expect(make).toThrow(message);
   });

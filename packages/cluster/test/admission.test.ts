@@ -42,7 +42,7 @@ describe('a stream', () => {
   });
 
   it('from a member that has never started is refused while authentication is required, unless the receiver is new too', () => {
-    const guarded = member({ usersOn: true });
+    const guarded = member({ requiresAuthentication: true });
     const forget = (id: number): void =>
       (guarded.state.members as MemberTable).put(newMemberRecord({ id, peerUrls: [`http://m${id}:1`] }));
     forget(2);

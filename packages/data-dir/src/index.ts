@@ -1,33 +1,5 @@
-export {
-  type DataDirectory,
-  dataDirectoryOf,
-  type ForcedCluster,
-  type KnownMembers,
-  ownerOfArchive,
-  readKnownMembers,
-} from '@understudy/cluster/internal/directory';
-export { canonicalUrl, sameUrls } from '@understudy/cluster/internal/peers';
-export {
-  clearStandbyInfo,
-  formerMemberIds,
-  KnownMembersFile,
-  knownMembers,
-  newStandbyInfo,
-  readRecoveredClusters,
-  type StandbyInfo,
-  setMemberAside,
-  writeKnownMembers,
-  writeStandbyInfo,
-} from '@understudy/cluster/internal/released';
+export { type DataDirectory, type ForcedCluster, ownerOfArchive } from '@understudy/cluster/internal/directory';
 export { Ballast, DiskFullError, explainDiskFull } from './ballast.js';
-export {
-  archiveMember,
-  isUnused,
-  lockStandby,
-  makeDirectory,
-  openDataDirectory,
-  readStandbyInfo,
-} from './compat/released-directory.js';
 export { ConfigError } from './config-error.js';
 export { findStoppedMember, refuseEtcdDirectory } from './data-directory.js';
 export {
@@ -42,4 +14,4 @@ export { openState } from './open-state.js';
 export { type ExtraUrls, parseUrls } from './peer-urls.js';
 export { restoreFounder } from './restore-founder.js';
 export { checkRestore, type RestoredMember, type RestoreOptions, restoreSnapshot } from './restore-snapshot.js';
-export { inspectSalvage, inspectSurvivor, recoverSurvivor, type Survivor, salvageSurvivor } from './survivor.js';
+export { inspectSurvivor, recoverSurvivor, type Survivor } from './survivor.js';

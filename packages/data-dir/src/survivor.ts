@@ -54,11 +54,6 @@ export async function inspectSurvivor(dataDir: string): Promise<Survivor> {
   return (await inspectRecovery(dataDir, { mode: 'exact' })).survivor;
 }
 
-/** Like `inspectSurvivor`, for `salvageSurvivor`. */
-export async function inspectSalvage(dataDir: string): Promise<Survivor> {
-  return (await inspectRecovery(dataDir, { mode: 'salvage' })).survivor;
-}
-
 /** Like `inspectSurvivor`, for `recover`. The survivor's own revision is the one before the bump. */
 export async function inspectRecovery(
   dataDir: string,
@@ -114,12 +109,7 @@ export function recoverSurvivor(dataDir: string): Promise<ForcedCluster> {
   return recover(dataDir, { mode: 'exact' });
 }
 
-/** Like `recoverSurvivor`, but keeps the intact records of a state that cannot be repaired, and gives up the others. */
-export function salvageSurvivor(dataDir: string): Promise<ForcedCluster> {
-  return recover(dataDir, { mode: 'salvage' });
-}
-
-/** `recoverSurvivor` or `salvageSurvivor`, with options. */
+/** `recoverSurvivor` with options. */
 export async function recover(dataDir: string, options: RecoveryOptions): Promise<ForcedCluster> {
   const { mode, bumpRevision: bump = 0, inspected } = options;
   await refuseEtcdDirectory(ownerOfArchive(dataDir) ?? dataDir);

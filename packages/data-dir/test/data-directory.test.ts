@@ -1,10 +1,10 @@
 import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isUnused } from '@understudy/cluster/internal/directory';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { directoryWith } from '../../cluster/test/files.js';
-import { refuseEtcdDirectory } from '../src/data-directory.js';
-import { archiveMember, isUnused, openDataDirectory } from '../src/index.js';
+import { findStoppedMember, refuseEtcdDirectory } from '../src/data-directory.js';
 
 let directory: string;
 beforeEach(async () => {
@@ -23,7 +23,7 @@ it.each([
 ])('a data directory of etcd is refused and left unchanged, recognized by %s', async (_what, file) => {
   await put(...file);
   const before = await readdir(directory, { recursive: true });
-  for (const use of [refuseEtcdDirectory, openDataDirectory]) {
+  for (const use of [refuseEtcdDirectory, findStoppedMember]) {
     await expect(use(directory)).rejects.toThrow(/is the data directory of an etcd/);
   }
   expect(await readdir(directory, { recursive: true })).toEqual(before);
@@ -32,13 +32,13 @@ it.each([
 it('a directory with files of etcd can be opened if it also contains a log of Understudy', async () => {
   await put('member', 'snap', 'db');
   await put('member', 'wal', 'identity');
-  await expect(openDataDirectory(directory)).resolves.toMatchObject({ member: join(directory, 'member') });
+  await expect(findStoppedMember(directory)).resolves.toMatchObject({ member: join(directory, 'member') });
 });
 
 it('is unused until a member or a standby has run in it, also if a start has failed before', async () => {
   expect(await isUnused(join(directory, 'none'))).toBe(true);
   await mkdir(join(directory, 'lost+found'));
-  await openDataDirectory(directory);
+  await mkdir(join(directory, 'member'));
   expect(await isUnused(directory)).toBe(true);
   await put('member', 'wal', 'identity');
   expect(await isUnused(directory)).toBe(false);
@@ -47,30 +47,22 @@ it('is unused until a member or a standby has run in it, also if a start has fai
   expect(await isUnused(directory)).toBe(false);
 });
 
-const archiveName = (number: number): string => `removed-00000${number}-000000000000000${number}`;
-
-it.each([archiveName(1), 'member.next', 'member.former'])('a directory with %s is not unused', async (name) => {
-  await put(name, 'data');
-  expect(await isUnused(directory)).toBe(false);
-});
+it.each(['removed-000001-0000000000000001', 'member.next', 'member.former'])(
+  'a directory with %s is not unused',
+  async (name) => {
+    await put(name, 'data');
+    expect(await isUnused(directory)).toBe(false);
+  },
+);
 
 it('a log that cannot be listed is not treated as absent', async () => {
   await mkdir(join(directory, 'member'));
   await symlink('wal', join(directory, 'member', 'wal'));
-  for (const use of [isUnused, openDataDirectory]) await expect(use(directory)).rejects.toThrow(/^--data-dir: .*ELOOP/);
-});
-
-it('only the oldest archive is deleted, and only after a newer one is in place', async () => {
-  const others = ['notes', `${archiveName(1)}.saved`, archiveName(2)];
-  for (const name of [archiveName(1), ...others]) await put(name, 'data');
-  await expect(archiveMember(directory, 3)).rejects.toThrow('ENOENT');
-  expect(await readdir(directory)).toContain(archiveName(1));
-  await put('member', 'data');
-  await archiveMember(directory, 3);
-  expect((await readdir(directory)).sort()).toEqual([...others, archiveName(3)]);
+  await expect(isUnused(directory)).rejects.toThrow('ELOOP');
+  await expect(findStoppedMember(directory)).rejects.toThrow(/^--data-dir: .*ELOOP/);
 });
 
 it('a directory whose only copy is the former member is not opened', async () => {
   const path = await directoryWith({ 'member.former/data': 'old' });
-  await expect(openDataDirectory(path)).rejects.toThrow('is the only copy');
+  await expect(findStoppedMember(path)).rejects.toThrow('is the only copy');
 });

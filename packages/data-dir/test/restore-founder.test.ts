@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import type { MemberRecord } from '@understudy/state-machine';
+import { isUnused } from '@understudy/cluster/internal/directory';
+import type { MemberRecord } from '@understudy/cluster/internal/tables';
 import { expect, it } from 'vitest';
 import { directoryWith, filesIn } from '../../cluster/test/files.js';
-import { isUnused } from '../src/index.js';
 import { clusterFromFlags, namedMembers } from '../src/initial-cluster.js';
 import { restoreFounder } from '../src/restore-founder.js';
 import { smallSnapshot } from './small-snapshot.js';

@@ -3,7 +3,8 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { readRecoveredClusters } from '@understudy/cluster/internal/released';
+import { readRecoveredClusters } from '@understudy/cluster/internal/directory';
+import { formatId } from '@understudy/cluster/internal/tables';
 import {
   ConfChangeTransition,
   ConfChangeType,
@@ -11,11 +12,11 @@ import {
   EntryType,
   encodeConfChange,
 } from '@understudy/raft-core';
-import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { systemDisk } from '@understudy/store';
 import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { openDataDirectory } from '../src/index.js';
+import { findStoppedMember } from '../src/data-directory.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
 import { inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
 import { smallSnapshot } from './small-snapshot.js';
@@ -156,11 +157,11 @@ it.each(['intact', 'damaged'])('opens its %s state on a disk that cannot truncat
 it('is complete at the next start, wherever its replacement was interrupted', async () => {
   const [member, next] = [join(dataDir, 'member'), join(dataDir, 'member.next')];
   await mkdir(join(dataDir, 'member.building'));
-  await openDataDirectory(dataDir);
+  await findStoppedMember(dataDir);
   expect(await readdir(dataDir)).toEqual(['member']);
   await rename(member, next);
   await mkdir(join(dataDir, 'member.former'));
-  await openDataDirectory(dataDir);
+  await findStoppedMember(dataDir);
   expect(await readdir(dataDir)).toEqual(['member']);
   expect(await inspectSurvivor(dataDir)).toMatchObject({ revision: 2 });
 });

@@ -237,12 +237,7 @@ export class Cluster implements AsyncDisposable {
    * Resolves when the value was read, unless `signal` ends the wait. It is `initial` until a copy changes it. A second call
    * with the same name returns the same object.
    */
-  value<T>(name: string, initial: T, options: ValueOptions | undefined): Promise<SharedValue<T>>;
-  /** The same, without a limit on the wait. */
-  value<T>(name: string, initial: T): Promise<SharedValue<T>>;
-  async value<T>(name: string, initial: T, third: ValueOptions = {}): Promise<SharedValue<T>> {
-    // As a callback of `map`, this gets the array here.
-    const options: ValueOptions = Array.isArray(third) ? {} : third;
+  async value<T>(name: string, initial: T, options: ValueOptions = {}): Promise<SharedValue<T>> {
     checkSignal(checkOptions('value', options, ['signal']).signal);
     checkName('the name of a value', name);
     const text = encode(`the initial state of the value ${JSON.stringify(name)}`, initial);

@@ -76,11 +76,7 @@ export { type Inspection, type MachineProfile, machineProfile } from './view/ins
 export {
   type CatchUpStart,
   type MemberHealth,
-  /** @deprecated Use `MemberHealth`. */
-  type MemberHealth as MemberTrack,
   type MemberObservation,
-  /** @deprecated Use `MemberObservation`. */
-  type MemberObservation as MemberSighting,
   type TrackContext,
   trackMember,
 } from './view/member-health.js';

@@ -256,14 +256,10 @@ export class Mvcc {
     return { ok: true, remainingTtl: lease.remainingTtl };
   }
 
-  /** Listing the keys sorts them all. */
-  lease(id: bigint): LeaseView | undefined;
-  /** With `withKeys` false, the list is empty. */
-  lease(id: bigint, withKeys?: boolean): LeaseView | undefined;
-  lease(id: bigint, withKeys?: boolean): LeaseView | undefined {
+  /** Listing the keys sorts them all. With `withKeys` false, the list is empty. */
+  lease(id: bigint, withKeys = true): LeaseView | undefined {
     const lease = this.state.leases.get(id);
-    // As a callback of `map`, this method gets the index 0, which does not mean false.
-    return lease === undefined ? undefined : this.state.leases.view(lease, withKeys !== false);
+    return lease === undefined ? undefined : this.state.leases.view(lease, withKeys);
   }
 
   /** Whether `holds` is true for every key on the lease; true if there is no such lease. */

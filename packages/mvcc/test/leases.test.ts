@@ -90,10 +90,10 @@ test('leases, their checkpoints and their keys are restored after a restart', as
   expect(ok(again.leaseRevoke(-9n)).revision).toBe(6);
 });
 
-test('as a callback of map, the lookup of a lease lists its keys', async () => {
+test('the lookup of a lease lists its keys, unless it is told not to', async () => {
   const { mvcc } = await fresh();
   ok(mvcc.leaseGrant(1n, 60));
   ok(mvcc.put(putOf('k', 'v', { lease: 1n })));
-  expect([1n].map(mvcc.lease, mvcc)[0]?.keys.map(text)).toEqual(['k']);
+  expect(mvcc.lease(1n)?.keys.map(text)).toEqual(['k']);
   expect(mvcc.lease(1n, false)?.keys).toEqual([]);
 });

@@ -114,14 +114,13 @@ export interface RaftOptions {
   readonly stalledLeaderHandover?: boolean;
 }
 
-/** The options with defaults filled in. The three that stay optional are off if absent. */
-export type ResolvedRaftOptions = Required<Omit<RaftOptions, 'readTerms' | 'quietCommits' | 'patientElections'>> &
-  RaftOptions;
+/** The options with defaults filled in. */
+export type ResolvedRaftOptions = Required<RaftOptions>;
 
 /** Fills in defaults and checks ranges and relations. Throws `RaftError` (`invalid-option`) that names the field. */
-export function resolveOptions(options: RaftOptions): Required<RaftOptions> {
+export function resolveOptions(options: RaftOptions): ResolvedRaftOptions {
   const maxAppendBytes = options.maxAppendBytes ?? 1_048_576;
-  const resolved: Required<RaftOptions> = {
+  const resolved: ResolvedRaftOptions = {
     id: options.id,
     electionTicks: options.electionTicks ?? 10,
     heartbeatTicks: options.heartbeatTicks ?? 1,

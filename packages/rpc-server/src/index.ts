@@ -1,4 +1,4 @@
-export { MAX_TIMER_MS, startDeadline } from './calls/deadline-timer.js';
+export { startDeadline } from './calls/deadline-timer.js';
 export { toRpcError } from './calls/errors.js';
 export { closeLists } from './calls/message-lists.js';
 export {
@@ -37,7 +37,7 @@ export { type RpcBackend, type RpcBackendDeps, rpcBackend } from './port/rpc-bac
 export { type DialDeadline, dialDeadline } from './proxy/dial-deadline.js';
 export { forwardRequest } from './proxy/forward-http.js';
 export { Http2Forwarding } from './proxy/forward-http2.js';
-export { forwardUpgrade } from './proxy/forward-socket.js';
+export { type ForwardedSocket, forwardUpgrade } from './proxy/forward-socket.js';
 export type { ForwardOptions } from './proxy/member-socket.js';
 export { RedirectTargets } from './proxy/redirect-targets.js';
 export { connectVerified } from './proxy/verified-dial.js';

@@ -1,14 +1,13 @@
-import { applyChange } from '@understudy/cluster/internal/tables';
-import { ConfChangeTransition, ConfChangeType, EMPTY_CONF_STATE } from '@understudy/raft-core';
-import { expect, it } from 'vitest';
 import {
-  commands,
+  applyChange,
   encodeConfChangeContext,
-  LadderTable,
   MemberTable,
   newMemberRecord,
   StandbyTable,
-} from '../src/index.js';
+} from '@understudy/cluster/internal/tables';
+import { ConfChangeTransition, ConfChangeType, EMPTY_CONF_STATE } from '@understudy/raft-core';
+import { expect, it } from 'vitest';
+import { commands, LadderTable } from '../src/index.js';
 
 it.each([
   [4, 'new', { drained: true, failedActivations: 1 }],

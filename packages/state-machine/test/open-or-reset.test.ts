@@ -1,8 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { encodeConfChangeContext } from '@understudy/cluster/internal/released';
-import { newMemberRecord } from '@understudy/cluster/internal/tables';
+import { encodeConfChangeContext, newMemberRecord } from '@understudy/cluster/internal/tables';
 import { PutRequest } from '@understudy/protocol';
 import { ConfChangeTransition, ConfChangeType, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { openLevelStore, type StoreRecord } from '@understudy/store';

@@ -1,3 +1,4 @@
+import { newMemberRecord } from '@understudy/cluster/internal/tables';
 import { DeleteRangeRequest, PutRequest } from '@understudy/protocol';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { compareBytes, type StoreRecord } from '@understudy/store';
@@ -8,7 +9,7 @@ import { expect, test } from 'vitest';
 import { openStateDatabase, type StateDatabase } from '../src/database/state-database.js';
 import { flushDatabase } from '../src/database/state-flush.js';
 import { isVersionKey, nameOf } from '../src/database/store-keys.js';
-import { newMemberRecord, openDamagedState, type RecordSource, reassembleState, StateDirectory } from '../src/index.js';
+import { openDamagedState, type RecordSource, reassembleState, StateDirectory } from '../src/index.js';
 import { closeStore } from '../src/store/store-calls.js';
 
 type Records = readonly StoreRecord[];

@@ -2,21 +2,14 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  encodeConfChangeContext,
-  encodeLadderCommand,
-  encodeMemberRecord,
-  type SetDrain,
-  type SetPolicy,
-  type SetSilences,
-} from '@understudy/cluster/internal/released';
-import { newMemberRecord } from '@understudy/cluster/internal/tables';
+import { encodeConfChangeContext, newMemberRecord } from '@understudy/cluster/internal/tables';
 import { PutRequest, RangeRequest } from '@understudy/protocol';
 import { ConfChangeTransition, ConfChangeType, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';
 import { MemoryDisk } from '@understudy/store/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { encodeCommand } from '../src/commands/entry.js';
+import type { Command } from '../src/commands/command.js';
+import { encodeCommand, encodeEntry } from '../src/commands/entry.js';
 import { commands } from '../src/commands/table.js';
 import { StateDirectory } from '../src/database/state-directory.js';
 import { encodeExpiry } from '../src/records/lease-expiry.js';
@@ -262,7 +255,7 @@ describe('replicated state', () => {
     addFirstMember(state);
     const publish = (id: number, directoryId: string): unknown => {
       const record = newMemberRecord({ id, name: 'n1', peerUrls: [], clientUrls: ['http://c:1'], directoryId });
-      const data = encodeCommand(commands.publishMember.kind, encodeMemberRecord(record));
+      const data = encodeCommand(commands.publishMember.kind, commands.publishMember.codec.encode(record));
       return state.apply({ index: 9, term: 1, data, local: undefined });
     };
     expect(publish(1, 'first')).toEqual({ ok: true });
@@ -275,17 +268,17 @@ describe('replicated state', () => {
   it('stores policy, drains and silences on disk, the latter two until the member is removed', async () => {
     const state = await open('a');
     addFirstMember(state);
-    const change = (kind: number, command: SetPolicy | SetDrain | SetSilences, term = 3): unknown =>
-      state.apply({ index: 9, term, data: encodeCommand(kind, encodeLadderCommand(command)), local: undefined });
+    const change = <Request extends object>(command: Command<Request, object>, request: Request, term = 3): unknown =>
+      state.apply({ index: 9, term, data: encodeEntry(command, command.codec.encode(request)), local: undefined });
     const set = { version: null, set: { maxLearners: 2, paused: true }, reset: [] };
-    expect(change(commands.setPolicy.kind, set)).toEqual({ ok: true });
-    expect(change(commands.setPolicy.kind, { version: 1, set: {}, reset: ['paused'] })).toEqual({ ok: true });
-    expect(change(commands.setPolicy.kind, { ...set, version: 1 })).toEqual({ ok: false, reason: 'other-version' });
-    expect(change(commands.setDrain.kind, { id: 1, draining: true })).toEqual({ ok: true });
-    expect(change(commands.setDrain.kind, { id: 2, draining: true })).toEqual({ ok: false, reason: 'unknown-member' });
+    expect(change(commands.setPolicy, set)).toEqual({ ok: true });
+    expect(change(commands.setPolicy, { version: 1, set: {}, reset: ['paused'] })).toEqual({ ok: true });
+    expect(change(commands.setPolicy, { ...set, version: 1 })).toEqual({ ok: false, reason: 'other-version' });
+    expect(change(commands.setDrain, { id: 1, draining: true })).toEqual({ ok: true });
+    expect(change(commands.setDrain, { id: 2, draining: true })).toEqual({ ok: false, reason: 'unknown-member' });
     const silences = [1, 2].map((id) => ({ id, quietForMs: 70, silentForMs: 700, fallsAgoMs: [] }));
-    expect(change(commands.setSilences.kind, { term: 3, silences })).toEqual({ ok: true });
-    expect(change(commands.setSilences.kind, { term: 3, silences: [] }, 4)).toEqual({
+    expect(change(commands.setSilences, { term: 3, silences })).toEqual({ ok: true });
+    expect(change(commands.setSilences, { term: 3, silences: [] }, 4)).toEqual({
       ok: false,
       reason: 'stale-term',
     });

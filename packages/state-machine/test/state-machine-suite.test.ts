@@ -1,14 +1,8 @@
+import { encodeConfChangeContext, newMemberRecord } from '@understudy/cluster/internal/tables';
 import { PutRequest, RangeRequest } from '@understudy/protocol';
 import { type StateMachineHarness, stateMachineCases } from '@understudy/raft-node/testing';
 import { test } from 'vitest';
-import {
-  commands,
-  encodeCommand,
-  encodeConfChangeContext,
-  newMemberRecord,
-  ReplicatedState,
-  StateDirectory,
-} from '../src/index.js';
+import { commands, encodeCommand, ReplicatedState, StateDirectory } from '../src/index.js';
 import { contentOf, keyOf } from './replicas.js';
 
 const harness: StateMachineHarness<ReplicatedState> = {

@@ -15,7 +15,7 @@ const PARTS = {
   },
   embedded: {
     about: 'copies of an app under faults, and beside Redis',
-    paths: /^packages\/embedded\/|\/released-coordination\./,
+    paths: /^packages\/embedded\//,
   },
   install: { about: 'installs from a git URL, with each package manager', paths: /\/e2e\/install\./ },
   routes: {
@@ -23,8 +23,8 @@ const PARTS = {
     paths: /^packages\/client\//,
   },
   packages: {
-    about: 'the libraries under fuzzing and faults, replicated apps, the tests of the last release',
-    paths: /^packages\/|\/released-programs\./,
+    about: 'the libraries under fuzzing and faults, and replicated apps',
+    paths: /^packages\//,
   },
   server: { about: 'scaled replicas, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },
   lives: { about: 'simulated runs of whole fleets', paths: /^tools\/simulator\/test\/lives\./ },

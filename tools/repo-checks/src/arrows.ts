@@ -240,7 +240,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'modes',
       'pod',
       'generations',
-      'testing',
+      'internal',
     ],
     shared: ['environment', 'version'],
   },

@@ -1,20 +1,20 @@
 // An exported type promises the members that it inherits, even if its base type is not exported.
 import ts from 'typescript';
-import { declarationsOf, parseReport, specifiersOf } from './released-entries.js';
+import { declarationsOf, parseReport, specifiersOf } from './declarations.js';
 
 /** The names that a class or an interface extends. */
-export function basesOf(node: ts.Node): string[] {
+function basesOf(node: ts.Node): string[] {
   if (!ts.isClassDeclaration(node) && !ts.isInterfaceDeclaration(node)) return [];
   const clause = node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
   return clause?.types.map(({ expression }) => expression.getText()) ?? [];
 }
 
-export function nameOf({ name }: ts.NamedDeclaration): string {
+function nameOf({ name }: ts.NamedDeclaration): string {
   return name?.getText() ?? '';
 }
 
 /** The local names of what a report exports. */
-export function exportsOf(statements: readonly ts.Statement[]): Set<string> {
+function exportsOf(statements: readonly ts.Statement[]): Set<string> {
   const declared = statements
     .flatMap(declarationsOf)
     .filter((node) => ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Export);

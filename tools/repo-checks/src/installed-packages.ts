@@ -6,8 +6,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeTypedProjects } from './installed-types.js';
-import type { ReleasedEntry } from './released-entries.js';
-import { releasedNamesProgram } from './released-names.js';
 import { type PackedPackage, publishablePackages, readPublished } from './tarball.js';
 
 const INSTALL_DEADLINE_MS = 180_000;
@@ -19,12 +17,7 @@ const TYPES_DEADLINE_MS = 120_000;
  * @param root of the workspace
  * @param folder where to install; it must not exist yet
  */
-export function checkInstalled(
-  root: string,
-  packages: readonly PackedPackage[],
-  folder: string,
-  released: readonly ReleasedEntry[],
-): string[] {
+export function checkInstalled(root: string, packages: readonly PackedPackage[], folder: string): string[] {
   mkdirSync(folder);
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'stranger', private: true, type: 'module' }));
   const tarballs = packages.map(({ tarball }) => tarball);
@@ -49,10 +42,8 @@ export function checkInstalled(
       findings.push(runIn(folder, file, ['--help'], START_DEADLINE_MS) ?? '');
     }
   }
-  writeFileSync(join(folder, 'released-names.js'), releasedNamesProgram(released, 'javascript'));
-  findings.push(runIn(folder, process.execPath, ['released-names.js'], START_DEADLINE_MS) ?? '');
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  for (const project of writeTypedProjects(folder, entryPoints, publishablePackages(root), released)) {
+  for (const project of writeTypedProjects(folder, entryPoints, publishablePackages(root))) {
     findings.push(runIn(project, process.execPath, [tsc], TYPES_DEADLINE_MS) ?? '');
   }
   return findings.filter((text) => text !== '');

@@ -2,8 +2,6 @@
 // projects that also check the declarations of libraries. The workspace itself does not use the published declarations.
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { ReleasedEntry } from './released-entries.js';
-import { releasedNamesProgram } from './released-names.js';
 
 interface Project {
   readonly folder: string;
@@ -34,12 +32,7 @@ const PROJECTS: readonly Project[] = [
  * @param entryPoints `@understudy/store/testing`
  * @param sources folders of the packages in the workspace, whose examples are used
  */
-export function writeTypedProjects(
-  root: string,
-  entryPoints: readonly string[],
-  sources: readonly string[],
-  released: readonly ReleasedEntry[],
-): string[] {
+export function writeTypedProjects(root: string, entryPoints: readonly string[], sources: readonly string[]): string[] {
   return PROJECTS.map(({ folder, type, module }) => {
     const path = join(root, folder);
     mkdirSync(path);
@@ -48,8 +41,6 @@ export function writeTypedProjects(
     const found = entryPoints.filter((name) => module === 'nodenext' || name.split('/').length === 2);
     const lines = found.map((name, at) => `export * as entry${at} from '${name}';\n`);
     writeFileSync(join(path, 'every-entry-point.ts'), lines.join(''));
-    if (module === 'nodenext')
-      writeFileSync(join(path, 'released-names.ts'), releasedNamesProgram(released, 'typescript'));
     // Some examples use top-level await.
     if (type === 'module') for (const source of sources) copyExamples(source, path);
     return path;

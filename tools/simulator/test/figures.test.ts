@@ -1,6 +1,13 @@
 /** The figures of etcd's learner design, by their names: what each shows, or what is better here. */
-import { KVService, LeaseService, MaintenanceService, RangeRequest } from '@understudy/protocol';
-import { isServedByLearner } from '@understudy/server/testing';
+import {
+  KVService,
+  LeaseService,
+  MaintenanceService,
+  PutRequest,
+  RangeRequest,
+  TxnRequest,
+} from '@understudy/protocol';
+import { isServedByLearner } from '@understudy/server/internal';
 import { expect, test, vi } from 'vitest';
 import {
   misconfiguredAdd,
@@ -103,9 +110,10 @@ test('a client asks a learner: writes and linearizable reads are refused, serial
   const { put, range, txn } = KVService.methods;
   const serializable = RangeRequest.create({ serializable: true });
   const linearizable = RangeRequest.create({});
+  const write = TxnRequest.create({ success: [{ requestPut: PutRequest.create({}) }] });
   for (const method of [put, txn, LeaseService.methods.leaseGrant]) {
-    expect(isServedByLearner(method, {}, false)).toBe(false);
-    expect(isServedByLearner(method, {}, true)).toBe(false);
+    expect(isServedByLearner(method, write, false)).toBe(false);
+    expect(isServedByLearner(method, write, true)).toBe(false);
   }
   expect(isServedByLearner(range, linearizable, false)).toBe(false);
   expect(isServedByLearner(range, linearizable, true)).toBe(true);

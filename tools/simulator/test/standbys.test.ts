@@ -1,6 +1,8 @@
 /** The scenarios of the standby design, and its limitations: by the server's own decisions, on virtual time. */
+
+import { encodeConfChangeContext, newMemberRecord } from '@understudy/cluster/internal/tables';
 import { ConfChangeTransition, ConfChangeType } from '@understudy/raft-core';
-import { clientTargets, encodeConfChangeContext, newMemberRecord } from '@understudy/server/testing';
+import { clientTargets } from '@understudy/server/internal';
 import { expect, test, vi } from 'vitest';
 import { type Fleet, withFleet } from '../src/machines/fleet.js';
 import type { Machine } from '../src/machines/machine.js';

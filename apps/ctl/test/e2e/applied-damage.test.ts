@@ -1,13 +1,12 @@
 // An entry that the state contains is damaged in the log of a cluster of one.
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dataDirectoryOf } from '@understudy/data-dir';
 import { TestCluster } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { capture } from '../capture.js';
 
 async function damage(dataDir: string, text: string): Promise<void> {
-  const { wal } = dataDirectoryOf(dataDir);
+  const wal = join(dataDir, 'member', 'wal');
   for (const name of (await readdir(wal, { recursive: true })).filter((file) => /\.(segment|ldb)$/.test(file))) {
     const content = await readFile(join(wal, name), 'latin1');
     await writeFile(join(wal, name), content.replace(text, text.toUpperCase()), 'latin1');

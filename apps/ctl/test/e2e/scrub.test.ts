@@ -2,7 +2,6 @@
 import { open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
-import { dataDirectoryOf } from '@understudy/data-dir';
 import {
   IntegrityPeerService,
   KVService,
@@ -26,7 +25,7 @@ const ctl = (...args: string[]) => capture([`--endpoints=${cluster.endpoints.joi
 const logs = ({ process }: TestMember, text: string) => waitUntil(text, async () => process.output.includes(text));
 
 async function stateFiles({ dataDir }: TestMember, ending: string): Promise<string[]> {
-  const { state } = dataDirectoryOf(dataDir);
+  const state = join(dataDir, 'member', 'state');
   const names = await readdir(state, { recursive: true });
   return names.filter((name) => name.endsWith(ending)).map((name) => join(state, name));
 }

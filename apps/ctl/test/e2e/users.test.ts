@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { EtcdGateway } from '@understudy/client';
+import { Client } from '@understudy/client';
 import { expectEventually, lacks, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type CaptureOptions, capture } from '../capture.js';
@@ -176,7 +176,7 @@ describe('with a real server', { timeout: START_MS }, () => {
       const running = ctl(['make-mirror', '--prefix=etcd/', '--dest-prefix=there/', target], {
         interrupted: abort.signal,
       });
-      const there = new EtcdGateway({ endpoint: target });
+      const there = new Client({ endpoints: [target] });
       await expectEventually('it is there', async () => (await there.range('there/1')).count === 1, START_MS);
       await there.close();
       abort.abort();

@@ -1,77 +1,103 @@
 /** The whole configuration of a server, resolved and checked. No other code reads options, flags or the environment. */
 
-import { ConfigError } from '@understudy/data-dir';
+import { ConfigError, type InitialMember } from '@understudy/data-dir';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';
 import { definedSettings, faultOfPolicy } from '@understudy/membership/internal';
-import { parseAuthToken } from './auth-token.js';
-import { autoCompaction } from './auto-compaction.js';
-import { backupConfig, restoreSource } from './backup-config.js';
-import { bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
+import type { TlsFiles } from '@understudy/rpc-server';
+import { type JwtConfig, parseAuthToken } from './auth-token.js';
+import { type AutoCompaction, autoCompaction } from './auto-compaction.js';
+import { type BackupConfig, backupConfig, type RestoreSource, restoreSource } from './backup-config.js';
+import { type BootstrapConfig, bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
 import { type ClusterDirConfig, clusterDirOptions } from './cluster-dir-options.js';
 import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
 import { DEFAULTS, flagSettings, type Warn, withDefaults } from './defaults.js';
 import { type DiscoveredHosts, NO_HOSTS } from './discovered-hosts.js';
-import { discoveryFlags } from './discovery-flags.js';
+import { type DiscoveryConfig, discoveryFlags } from './discovery-flags.js';
 import { CombinationError } from './flag-errors.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { FlagSettings } from './flag-settings.js';
 import { initialCluster } from './initial-cluster.js';
-import { podOptions } from './pod-options.js';
-import { processSettings } from './process-settings.js';
-import type { PublicConfig } from './public-config.js';
+import { podOptions, type StatefulSetConfig } from './pod-options.js';
+import { type ProcessSettings, processSettings } from './process-settings.js';
 import { checkRootFlags, initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
 import { type SharedValues, sharedValuesOf } from './shared-flags.js';
-import { srvFlags } from './srv-discovery.js';
+import { type SrvConfig, srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
-import { tracingFlags } from './tracing.js';
-import { urlFlags, urlsOf } from './url-flags.js';
+import { type TracingConfig, tracingFlags } from './tracing.js';
+import { type Urls, urlFlags, urlsOf } from './url-flags.js';
 
-/** The configuration inside the server. Every default is already applied. */
-export interface Config extends Required<PublicConfig>, FlagSettings {
+/** A server's configuration, with every default applied. `FlagSettings` has the flags that need no parsing. */
+export interface Config extends FlagSettings, Urls, ProcessSettings {
+  /** The members of a new cluster, with this one; empty if this machine can only join. */
+  readonly initialCluster: readonly InitialMember[];
+  /** Where the members of a new cluster find each other; null if the flags name them. For a first start only. */
+  readonly discovery: DiscoveryConfig | null;
+  /** The SRV records that list the machines of the cluster; null without `--discovery-srv`. For a first start only. */
+  readonly srv: SrvConfig | null;
+  /** Set if the machines behind `join` may bootstrap a cluster among themselves. */
+  readonly bootstrap: BootstrapConfig | null;
+  /** Set for a pod of a StatefulSet. */
+  readonly statefulSet: StatefulSetConfig | null;
+  /** Client or peer URLs of the cluster to join; empty without `--join`. */
+  readonly join: readonly string[];
+  /** The failure zone; empty if not set. */
+  readonly zone: string;
+  /** The content of `--cluster-secret-file`, with which a machine proves that it may become a member; null if there is none. */
+  readonly clusterSecret: Uint8Array | null;
+  readonly clusterToken: string;
+  /** True if the token was set: then a data directory with another token is refused. */
+  readonly clusterTokenGiven: boolean;
+  /**
+   * Replaces a leader whose regular heartbeats stop before the election timeout. Disabled if the user set the timeout, and
+   * in a program that embeds the server, whose own code may block it at any time.
+   */
+  readonly earlyFailover: boolean;
+  readonly catchUpEntries: number;
+  readonly quotaBackendBytes: number;
+  readonly grpcKeepAliveMinTimeMs: number;
+  /** The idle time before a client is pinged; 0 disables pings. */
+  readonly grpcKeepAliveIntervalMs: number;
+  readonly grpcKeepAliveTimeoutMs: number;
+  /** The settings of the membership policy for a cluster that has none yet. */
+  readonly policySettings: PolicySettings;
+  readonly autoCompaction: AutoCompaction;
+  /** Null without `--backup-url`. */
+  readonly backup: BackupConfig | null;
+  /** Null without `--backup-restore`. */
+  readonly restoreSource: RestoreSource | null;
+  /** The root user's password, for a cluster that never had users; null if clients are to create it. */
+  readonly initialRootPassword: string | null;
+  /** Null for simple tokens. */
+  readonly jwt: JwtConfig | null;
+  /** How long a simple token is valid after its last use. */
+  readonly authTokenTtlMs: number;
+  readonly watchProgressIntervalMs: number;
+  /** How often the leader compares the members' hashes; 0 for never. */
+  readonly corruptCheckIntervalMs: number;
+  /** How often the leader checks for a new compaction, after which it compares hashes; 0 for never. */
+  readonly compactHashCheckIntervalMs: number;
+  /** Null if clients are served without TLS. */
+  readonly clientTls: TlsFiles | null;
+  readonly peerTls: TlsFiles | null;
+  readonly hostWhitelist: readonly string[];
+  readonly corsOrigins: readonly string[];
+  /** Null while tracing is off. */
+  readonly tracing: TracingConfig | null;
   /** Set for a copy of an app. Copies settle conflicts between their clusters while they run, and not at their start. */
   readonly embedded?: { readonly autoRecover: boolean } | undefined;
   /** Missing without `--cluster-dir`. */
   readonly clusterDir?: ClusterDirConfig;
-  /** Missing in a configuration that a program has built by hand. */
-  readonly sharedValues?: SharedValues;
-  /** The URLs to listen on that no flag has named. Likewise missing. */
-  readonly defaultUrls?: readonly string[];
-}
-
-/** Fills in what a program's configuration omits. It is called where one enters the package. */
-export function completeConfig(given: PublicConfig): Config {
-  return {
-    ...given,
-    ...flagSettings(given),
-    listenClientHttpUrls: given.listenClientHttpUrls ?? [],
-    clientHttpUrlsImplied: given.clientHttpUrlsImplied ?? false,
-    discovery: given.discovery ?? null,
-    srv: given.srv ?? null,
-    bootstrap: given.bootstrap ?? null,
-    statefulSet: given.statefulSet ?? null,
-    clusterSecret: given.clusterSecret ?? null,
-    earlyFailover: given.earlyFailover ?? false,
-    backup: given.backup ?? null,
-    restoreSource: given.restoreSource ?? null,
-    initialRootPassword: given.initialRootPassword ?? null,
-    compactHashCheckIntervalMs: given.compactHashCheckIntervalMs ?? 0,
-    tracing: given.tracing ?? null,
-    logOutputs: given.logOutputs ?? DEFAULTS.logOutputs,
-  };
+  /** The given flags that all machines should share. */
+  readonly sharedValues: SharedValues;
 }
 
 /**
  * Validates flags and applies their defaults. `hosts` is the result of `discoverHosts`; without it, this machine is
  * `localhost`, and peers are looked up in DNS at startup. Throws ConfigError.
  */
-export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: DiscoveredHosts = NO_HOSTS): PublicConfig {
-  return resolveFlags(flags, terminal, hosts);
-}
-
-/** `resolveConfig` with the internal type. */
-export function resolveFlags(flags: ParsedFlags, terminal: boolean, hosts: DiscoveredHosts = NO_HOSTS): Config {
+export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: DiscoveredHosts = NO_HOSTS): Config {
   const options = optionsOfFlags(flags);
   const config = resolveOptions(options, { terminal, hosts, warn: (text) => flags.warn?.(text) });
   return { ...config, earlyFailover: options.electionTimeoutMs === undefined };

@@ -15,8 +15,8 @@ export function withDefaults(given: ServerOptions): FilledOptions {
   return valuesOf(FLAGS, given) as FilledOptions;
 }
 
-/** Picks the values that `Config` takes unchanged, with defaults for the missing ones. */
-export function flagSettings(given: Partial<FlagSettings>): FlagSettings {
+/** Picks the values that `Config` takes unchanged. */
+export function flagSettings(given: FilledOptions): FlagSettings {
   return valuesOf(DIRECT_FLAGS, given) as FlagSettings;
 }
 

@@ -6,7 +6,7 @@
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
 import { checkedExpect, isDnsBootstrap } from './bootstrap-flags.js';
 import { conflictError } from './flag-errors.js';
-import type { MachineRole } from './public-config.js';
+import type { FlagSettings } from './flag-settings.js';
 import type { ServerOptions } from './server-options.js';
 
 export interface OwnFlags {
@@ -16,7 +16,7 @@ export interface OwnFlags {
   readonly join: readonly string[];
   /** Peer URLs from DNS. All of them become initial members, unless `--bootstrap-expect` limits the number. */
   readonly discovered: readonly string[];
-  readonly role: MachineRole;
+  readonly role: FlagSettings['role'];
 }
 
 export function initialCluster(options: ServerOptions, own: OwnFlags): readonly InitialMember[] {

@@ -4,13 +4,16 @@ import { resolve } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
 import { machineName } from '@understudy/data-dir/internal/cluster-dir';
 import { withDefaults } from './defaults.js';
-import type { PublicConfig } from './public-config.js';
+import type { FlagSettings } from './flag-settings.js';
 import type { ServerOptions } from './server-options.js';
 
-export type ProcessSettings = Pick<
-  Required<PublicConfig>,
-  'name' | 'dataDir' | 'logLevel' | 'logFormat' | 'logOutputs'
->;
+export interface ProcessSettings extends Pick<FlagSettings, 'name' | 'logLevel'> {
+  /** The absolute path of the data directory. */
+  readonly dataDir: string;
+  readonly logFormat: 'json' | 'pretty';
+  /** `stderr`, `stdout`, or absolute paths of files. */
+  readonly logOutputs: readonly string[];
+}
 
 /** systemd takes standard error to its journal. */
 const STANDARD_ERROR: ReadonlySet<string> = new Set(['default', 'stderr', 'systemd/journal']);

@@ -1,8 +1,8 @@
 /** The flags that should be equal on all machines of a cluster. Any user may read them, so they must hold no secret. */
 import { formatDuration } from '@understudy/membership';
+import type { AutoCompaction } from './auto-compaction.js';
 import { formatValue, optionNameOf } from './flags/flag.js';
 import { FLAGS } from './flags/flag-names.js';
-import type { PublicConfig } from './public-config.js';
 import type { ServerOptions } from './server-options.js';
 
 /** Values as on a command line, by flag name; null if the value must not leave this machine. */
@@ -23,14 +23,20 @@ export function sharedValuesOf(given: ServerOptions): SharedValues {
 }
 
 /** The values for the storage defaults of a StatefulSet, which a machine outside it needs as ordinary flags. */
-export function sharedStorageValues({ autoCompaction, quotaBackendBytes }: Partial<PublicConfig>): SharedValues {
+export function sharedStorageValues({
+  autoCompaction,
+  quotaBackendBytes,
+}: {
+  readonly autoCompaction?: AutoCompaction;
+  readonly quotaBackendBytes?: number;
+}): SharedValues {
   return sharedValuesOf({
     ...(quotaBackendBytes !== undefined && { quotaBackendBytes }),
     ...(autoCompaction?.mode === 'periodic' && { autoCompactionRetention: formatDuration(autoCompaction.retentionMs) }),
   });
 }
 
-export function sharedFlags({ sharedValues = {} }: { readonly sharedValues?: SharedValues }): {
+export function sharedFlags({ sharedValues }: { readonly sharedValues: SharedValues }): {
   items: { name: string; value: string }[];
   withheld: string[];
 } {

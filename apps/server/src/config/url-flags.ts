@@ -6,15 +6,17 @@ import { isLocalOnly, isLoopback, isOfThisMachine, usesTls } from '../net/addres
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
 import type { ServerOptions } from './server-options.js';
 
-/** `Config` documents the fields. */
-interface Urls {
+export interface Urls {
   readonly listenClientUrls: readonly string[];
-  readonly listenClientHttpUrls: readonly string[];
-  readonly clientHttpUrlsImplied: boolean;
-  readonly listenMetricsUrls: readonly string[];
-  readonly listenPeerUrls: readonly string[];
   readonly advertiseClientUrls: readonly string[];
+  readonly listenPeerUrls: readonly string[];
   readonly advertisePeerUrls: readonly string[];
+  readonly listenMetricsUrls: readonly string[];
+  /** More URLs for clients, which are not published to the cluster. */
+  readonly listenClientHttpUrls: readonly string[];
+  /** True if `listenClientHttpUrls` is a default; startup then continues if the port is in use. */
+  readonly clientHttpUrlsImplied: boolean;
+  /** The URLs to listen on that no flag has named. */
   readonly defaultUrls: readonly string[];
 }
 

@@ -50,9 +50,6 @@ export function isServedByLearner(method: MethodDescriptor, request: object, isR
   const { path } = method;
   // This stream is opened before its request is known, which `range-stream.ts` validates as a range.
   if (path === rangeStream.path) return true;
-  if (isReader)
-    return path === txn.path
-      ? 'success' in request && isReadOnlyTxn(request as TxnRequest)
-      : SERVED_BY_READERS.has(path);
+  if (isReader) return path === txn.path ? isReadOnlyTxn(request as TxnRequest) : SERVED_BY_READERS.has(path);
   return path === range.path && (request as RangeRequest).serializable;
 }

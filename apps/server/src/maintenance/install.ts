@@ -24,7 +24,7 @@ export function installMaintenance({
     const compaction = tasks.add(
       new AutoCompaction(member, config.autoCompaction, logger, { disk, folder, clusterId }),
     );
-    member.watchedProblems?.push(() => compaction.problems());
+    member.watchedProblems.push(() => compaction.problems());
   }
   tasks.add(new AutoDefragmentation(member, () => disk.freeBytes?.(folder)));
   const corruption = tasks.add(new CorruptionCheck(member, leaderCalls, config));

@@ -22,8 +22,7 @@ export interface AttachmentFindings {
 export interface Findings extends AttachmentFindings {
   readonly identity: Readonly<IdentityStatus>;
   readonly repair: Readonly<RepairStatus>;
-  /** Default: none. */
-  readonly certificates?: () => readonly CertificateExpiry[];
+  readonly certificates: () => readonly CertificateExpiry[];
 }
 
 export function idleRepair(): RepairStatus {

@@ -31,13 +31,11 @@ import {
 } from '@understudy/state-machine';
 import { ADVICE } from '../config/advice.js';
 import { secretsIn } from '../config/cluster-secret.js';
-import { type Config, completeConfig } from '../config/config.js';
-import type { PublicConfig } from '../config/public-config.js';
+import type { Config } from '../config/config.js';
 import type { Logger } from '../telemetry/logger.js';
 import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
 import { publishedProtocol } from './cluster-version.js';
-import { defaultFindings, ReleasedMember } from './compat/released-member.js';
 import { fromRaft } from './errors.js';
 import type { Findings } from './findings.js';
 import { LogReplay } from './log-replay.js';
@@ -49,7 +47,7 @@ const NO_BYTES = new Uint8Array(0);
 export interface MemberDeps extends MemoryBudgetDeps {
   readonly id: number;
   readonly clusterId: number;
-  readonly config: PublicConfig;
+  readonly config: Config;
   readonly node: RaftNode<ApplyResult, object>;
   readonly state: ReplicatedState;
   readonly metrics: ServerMetrics;
@@ -58,16 +56,11 @@ export interface MemberDeps extends MemoryBudgetDeps {
   readonly diskFull: () => boolean;
   /** Members that this one cannot reach, with the reason as text. */
   readonly unreachable: () => string[];
-  /** The same as fields. Default: none. */
-  readonly peerFaults?: Member['peerFaults'];
-  /** Default: none. */
-  readonly findings?: Findings;
-  /** @deprecated Use `findings`. */
-  readonly isWithheld?: Member['isWithheld'];
-  /** Default: none. */
-  readonly keptData?: Member['keptData'];
-  /** Default: the disk is never slow. */
-  readonly slowSyncMs?: Member['slowSyncMs'];
+  /** The same as fields. */
+  readonly peerFaults: Member['peerFaults'];
+  readonly findings: Findings;
+  readonly keptData: Member['keptData'];
+  readonly slowSyncMs: Member['slowSyncMs'];
 }
 
 /** After a start, how long reads from the own state wait for the log. */
@@ -79,7 +72,7 @@ type ProposalCall = Pick<Call, 'timeoutMs' | 'identity'> & { readonly leaderTerm
 /** Options for proposals that no client made. */
 const NO_CALL = { timeoutMs: undefined } as const;
 
-export class Member extends ReleasedMember implements LocalMember {
+export class Member implements LocalMember {
   readonly advice = ADVICE;
   readonly id: number;
   readonly clusterId: number;
@@ -98,21 +91,20 @@ export class Member extends ReleasedMember implements LocalMember {
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
   readonly findings: Findings;
   /** The data of former memberships that the cluster may lack. */
-  readonly keptData?: (() => KeptData | null) | undefined;
+  readonly keptData: () => KeptData | null;
   /** The duration of the log's last sync, if the disk is slow. */
-  readonly slowSyncMs?: (() => number | undefined) | undefined;
+  readonly slowSyncMs: () => number | undefined;
   /** A background task that finds problems in this member adds a function that returns them. */
-  readonly watchedProblems?: (() => Problem[])[] = [];
+  readonly watchedProblems: (() => Problem[])[] = [];
   /** See `Environment`. */
   readonly isUnattended?: boolean | undefined;
   /** An alarm about the quota is being raised. */
   #raising: Promise<unknown> | null = null;
 
   constructor(deps: MemberDeps) {
-    super();
     this.id = deps.id;
     this.clusterId = deps.clusterId;
-    this.config = completeConfig(deps.config);
+    this.config = deps.config;
     this.node = deps.node;
     this.state = deps.state;
     this.metrics = deps.metrics;
@@ -126,8 +118,8 @@ export class Member extends ReleasedMember implements LocalMember {
     this.memory = new MemoryBudget(deps);
     this.diskFull = deps.diskFull;
     this.unreachable = deps.unreachable;
-    this.peerFaults = deps.peerFaults ?? (() => []);
-    this.findings = deps.findings ?? defaultFindings(deps.isWithheld);
+    this.peerFaults = deps.peerFaults;
+    this.findings = deps.findings;
     this.keptData = deps.keptData;
     this.slowSyncMs = deps.slowSyncMs;
     this.isUnattended = deps.isUnattended;

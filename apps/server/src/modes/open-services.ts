@@ -55,16 +55,6 @@ export interface OpenServices extends MemberProbes {
   readonly backend: ClientBackend;
   /** Asks the leader to let a member leave. */
   readonly leave: LeaveCall;
-  /** @deprecated Use that of `PeerMode`. */
-  readonly isAskedToLeave: () => boolean;
-  /** @deprecated Use that of `PeerMode`. */
-  readonly joined: Promise<void>;
-  /** @deprecated `PeerMode.open` runs these checks. */
-  checkBeforeServing(): Promise<void>;
-  /** @deprecated `PeerMode.stop` runs these last steps. */
-  finish(): Promise<unknown> | null;
-  /** Stops the timers. */
-  stop(): void;
 }
 
 /** What the services of every mode need. */
@@ -136,12 +126,7 @@ export function openServices(
     ladder,
     dispatcher,
     backend,
-    joined: mode.joined,
     leave: (request, call) => leaderCalls.call(DepartureService.methods.leave, request, call),
-    isAskedToLeave: () => mode.isAskedToLeave(),
-    checkBeforeServing: () => tasks.runStartupChecks(),
-    finish: () => tasks.finish(),
-    stop: () => tasks.stop(),
   };
 }
 

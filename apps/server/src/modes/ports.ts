@@ -111,7 +111,7 @@ export class Ports {
   /** A port for local apps is one that the operator has asked for, so a default URL never is. */
   #clientListener(urls: readonly string[]): Listen {
     const { listen } = this.#deps.environment.network;
-    return urls.some((url) => this.#config.defaultUrls?.includes(url))
+    return urls.some((url) => this.#config.defaultUrls.includes(url))
       ? listen
       : this.client.callers.notingLocalApps(listen);
   }

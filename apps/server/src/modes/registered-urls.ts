@@ -14,7 +14,7 @@ const CLIENT_TLS_FILE = 'client-tls';
 
 /** Returns `config` itself, unless the machine must keep plain URLs where the defaults now have TLS. */
 export async function withRegisteredSchemes(config: Config, disk: Disk): Promise<Config> {
-  const defaults = config.defaultUrls?.filter(usesTls) ?? [];
+  const defaults = config.defaultUrls.filter(usesTls);
   if (defaults.length === 0) return config;
   const registered = await registeredPeerUrls(config, disk);
   const isMember = registered.length > 0;
@@ -23,7 +23,7 @@ export async function withRegisteredSchemes(config: Config, disk: Disk): Promise
   const keepsClient = isMember && !(await hasClientTlsFile(config, disk));
   const kept = defaults.filter((url) => (config.listenPeerUrls.includes(url) ? keepsPeer : keepsClient));
   if (kept.length === 0) return config;
-  const plain = (urls: readonly string[] = []) =>
+  const plain = (urls: readonly string[]) =>
     urls.map((url) => (kept.includes(url) ? url.replace('https', 'http') : url));
   return {
     ...config,
@@ -41,7 +41,7 @@ export async function recordClientTls(config: Config, disk: Disk): Promise<void>
   if (await hasClientTlsFile(config, disk)) return;
   await writeDurably(config.dataDir, CLIENT_TLS_FILE, '', disk).catch((error: unknown) => {
     // Only a machine with default URLs depends on the file, so a full disk stops no other start.
-    if (config.defaultUrls?.some(usesTls)) throw error;
+    if (config.defaultUrls.some(usesTls)) throw error;
   });
 }
 

@@ -2,10 +2,10 @@
 
 import type { StandbyMachine } from '@understudy/cluster/internal/machine';
 import { secretsIn } from '../config/cluster-secret.js';
-import type { PublicConfig } from '../config/public-config.js';
+import type { Config } from '../config/config.js';
 
 /** `formerIds` are the ids that the machine had as a member. */
-export function standbyFromConfig(config: PublicConfig, formerIds: readonly string[]): StandbyMachine {
+export function standbyFromConfig(config: Config, formerIds: readonly string[]): StandbyMachine {
   return {
     name: config.name,
     peerUrls: config.advertisePeerUrls,
@@ -13,7 +13,7 @@ export function standbyFromConfig(config: PublicConfig, formerIds: readonly stri
     zone: config.zone,
     standbyOnly: config.role === 'standby-only',
     formerIds,
-    secret: config.clusterSecret ?? null,
+    secret: config.clusterSecret,
     ...(config.clusterSecret && { secrets: secretsIn(config.clusterSecret) }),
     join: [...config.join, ...config.initialCluster.flatMap(({ peerUrls }) => [...peerUrls])].filter(
       (url) => !config.advertisePeerUrls.includes(url) && !config.advertiseClientUrls.includes(url),

@@ -40,7 +40,7 @@ function publicProblems(member: Member): Problem[] {
   const self = { id: member.id, name: member.config.name };
   return [
     ...(isBlocked(member) ? [problemOf('repair-blocked', self, 'a write waits for it')] : []),
-    ...certificateProblems(self, member.findings.certificates?.() ?? []),
+    ...certificateProblems(self, member.findings.certificates()),
   ];
 }
 

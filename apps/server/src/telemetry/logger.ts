@@ -1,7 +1,7 @@
 /** The process's log: JSON lines with etcd's names of fields, or short coloured lines for people. */
 import { ConfigError } from '@understudy/data-dir';
 import pino from 'pino';
-import type { LogLevel } from '../config/public-config.js';
+import type { Config } from '../config/config.js';
 import { isJournal, withPriority } from './journal.js';
 import { LogOutput, openLogDestination, type WriteBytes } from './log-output.js';
 import { jsonLine, type LineFormat, prettyLines } from './log-text.js';
@@ -12,7 +12,7 @@ export type Logger = pino.Logger;
 /** `outputs` are those of `--log-outputs`. Throws ConfigError if a file cannot be written. */
 export function createLogger(
   name: string,
-  level: LogLevel,
+  level: Config['logLevel'],
   format: 'json' | 'pretty',
   outputs: readonly string[] = ['stderr'],
 ): Logger {

@@ -5,8 +5,8 @@
 
 import type { Decision, DiskState, MemberPlan, Wait } from '@understudy/cluster/internal/bootstrap';
 import { type Answer, reportsIn } from '@understudy/cluster/internal/peers';
+import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/cluster/internal/tables';
 import { clusterFromFlags } from '@understudy/data-dir';
-import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
 import { decide } from '../../src/bootstrap/decide.js';
 import type { Answers } from '../../src/bootstrap/decision.js';

@@ -1,7 +1,7 @@
 /** `--bootstrap`, with machines that are only `decide` and its source. Whole servers are in `e2e/join-by-name.long.test.ts`. */
 
 import type { Answer } from '@understudy/cluster/internal/peers';
-import { formatId } from '@understudy/state-machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { decide } from '../../src/bootstrap/decide.js';
 import { DnsSource } from '../../src/bootstrap/sources/dns.js';

@@ -2,14 +2,14 @@ import type { SrvRecord } from 'node:dns';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dataDirectoryOf } from '@understudy/data-dir';
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 import { systemDisk } from '@understudy/store';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { withDiscovered } from '../../src/bootstrap/sources/discovered-cluster.js';
 import { awaitSrvPeers, refreshSrvPeers, type SrvDeps } from '../../src/bootstrap/sources/srv.js';
 import { localAddressFor } from '../../src/config/address-facts.js';
 import { type ParsedFlags, parseCommandLine } from '../../src/config/command-line.js';
-import { resolveFlags } from '../../src/config/config.js';
+import { resolveConfig } from '../../src/config/config.js';
 import { findOwnHost } from '../../src/config/discovered-hosts.js';
 import { optionsOfFlags } from '../../src/config/flag-options.js';
 import { lookUpPeers, type SrvConfig, type SrvResolver, srvFlags } from '../../src/config/srv-discovery.js';
@@ -73,7 +73,7 @@ describe('a first start', () => {
     ask: async () => (members.length === 0 ? [] : [{ members } as never]),
   };
   const configOf = (...argv: string[]) =>
-    resolveFlags(flagsOf('--discovery-srv=example.com', '--listen-peer-urls=http://10.0.0.2:2380', ...argv), false);
+    resolveConfig(flagsOf('--discovery-srv=example.com', '--listen-peer-urls=http://10.0.0.2:2380', ...argv), false);
   const start = (...argv: string[]) => awaitSrvPeers(deps, configOf(...argv), configOf(...argv).srv as SrvConfig);
   const asFounder = {
     join: URLS,
@@ -171,7 +171,7 @@ describe('a first start', () => {
 it('makes all peers initial members, unless --bootstrap-expect limits them; the others are standbys', () => {
   const urls = ['a', 'b', 'c', 'd'].map((host) => `http://${host}.example:2380`);
   const config = (...argv: string[]) =>
-    resolveFlags(flagsOf('--discovery-srv=example.com', ...argv), false, { peers: urls, ownHost: null });
+    resolveConfig(flagsOf('--discovery-srv=example.com', ...argv), false, { peers: urls, ownHost: null });
   const d = '--initial-advertise-peer-urls=http://d.example:2380';
   expect(config(d).initialCluster.map(({ peerUrls }) => peerUrls)).toEqual(urls.map((url) => [url]));
   expect(config(d, '--bootstrap-expect=3').initialCluster).toEqual([]);
@@ -185,9 +185,9 @@ it('finds the address from which this machine reaches another, without sending a
 
 it('listens on the address that the cluster can reach, if --join is the only flag', () => {
   const hosts = { peers: [], ownHost: '10.0.0.4' };
-  const config = resolveFlags(flagsOf('--join=http://10.0.0.1:2379'), false, hosts);
+  const config = resolveConfig(flagsOf('--join=http://10.0.0.1:2379'), false, hosts);
   expect(config.advertisePeerUrls).toEqual(['http://10.0.0.4:2380']);
   expect(config.listenClientUrls).toEqual(['http://10.0.0.4:2379']);
   const own = '--listen-peer-urls=http://10.9.9.9:1';
-  expect(resolveFlags(flagsOf(own), false, hosts).advertisePeerUrls).toEqual(['http://10.9.9.9:1']);
+  expect(resolveConfig(flagsOf(own), false, hosts).advertisePeerUrls).toEqual(['http://10.9.9.9:1']);
 });

@@ -1,20 +1,21 @@
-/** The released `planStart` and `planRestart`. The rules of a first start are in `bootstrap-decision.test.ts`. */
+/** The plan of a start, from flags. The rules of a first start are in `bootstrap-decision.test.ts`. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { MemberPlan } from '@understudy/cluster/internal/bootstrap';
+import { type MemberPlan, planRestart, type StoredIdentity } from '@understudy/cluster/internal/bootstrap';
 import { askCluster } from '@understudy/cluster/internal/peers';
-import type { StoredIdentity } from '@understudy/cluster/internal/released';
 import {
   bootstrapClusterId,
   bootstrapMemberId,
   type ClusterReport,
   formatId,
   type MemberView,
-} from '@understudy/state-machine';
+} from '@understudy/cluster/internal/tables';
 import { afterEach, describe, expect, it } from 'vitest';
+import { askUntilDecided } from '../../src/bootstrap/decide-start.js';
+import { otherUrls } from '../../src/bootstrap/sources/flags.js';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
-import { planRestart, planStart } from '../../src/testing/compat/released-plans.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
+import { identityOptions } from '../../src/member/identity-options.js';
 
 const URLS = { n1: 'http://a:1', n2: 'http://b:1', n3: 'http://c:1' };
 const INITIAL = Object.entries(URLS).map(([name, url]) => `${name}=${url}`);
@@ -26,7 +27,7 @@ function configOf(...flags: string[]): Config {
   const usual = ['--name=n1', `--listen-peer-urls=${URLS.n1}`, `--initial-cluster=${INITIAL.join(',')}`];
   const parsed = parseCommandLine([...usual, ...flags], {}, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveFlags(parsed.flags, false);
+  return resolveConfig(parsed.flags, false);
 }
 
 const EXISTING = '--initial-cluster-state=existing';
@@ -59,19 +60,20 @@ async function plan(
 ): Promise<MemberPlan & { pauses: number }> {
   let asked = 0;
   let pauses = 0;
-  const deps = {
-    ask: async (urls: readonly string[]) => {
-      expect(urls).not.toContain(config.advertisePeerUrls[0]);
-      asked += 1;
-      return answers[Math.min(asked, answers.length) - 1] ?? [];
-    },
-    onWait: () => undefined,
-    pause: async () => {
-      pauses += 1;
-    },
+  const ask = async (urls: readonly string[]) => {
+    expect(urls).not.toContain(config.advertisePeerUrls[0]);
+    asked += 1;
+    return answers[Math.min(asked, answers.length) - 1] ?? [];
   };
-  const planned = stored === null ? await planStart(deps, config, null) : await planRestart(deps, config, stored);
-  if (planned.kind === 'standby') throw new Error('it is to stand by');
+  if (stored !== null) return { ...(await planRestart(ask, identityOptions(config), stored)), pauses };
+  const pause = async (): Promise<void> => {
+    pauses += 1;
+  };
+  const probe = async () => ({ machines: [], reports: await ask(otherUrls(config)) });
+  const disk = { hasLog: false, standby: null, isUnused: false } as const;
+  const planned = await askUntilDecided({ onWait: () => undefined, pause }, probe, disk, config);
+  if (planned.kind === 'refuse') throw planned.error;
+  if (!('memberId' in planned)) throw new Error(`the decision is to ${planned.kind}`);
   return { ...planned, pauses };
 }
 
@@ -159,7 +161,7 @@ describe('a start with data', () => {
       return [];
     };
     const known = [4, 5, 6].map((id) => ({ id, peerUrls: [id === 5 ? URLS.n2 : `http://moved${id}:1`] }));
-    await planRestart({ ask, onWait: () => undefined, pause: async () => undefined }, configOf(), stored, known);
+    await planRestart(ask, identityOptions(configOf()), stored, known);
     expect(asked).toEqual([[URLS.n2, URLS.n3, 'http://moved6:1']]);
   });
 

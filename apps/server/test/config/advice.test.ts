@@ -1,5 +1,6 @@
 /** The messages of `@understudy/cluster` must not lose the flags that make their advice safe for a server. */
-import { readStandbyInfo } from '@understudy/data-dir';
+import { readStandbyInfo } from '@understudy/cluster/internal/directory';
+import { ConfigError } from '@understudy/data-dir';
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it } from 'vitest';
 import { ADVICE, adviceFor } from '../../src/config/advice.js';
@@ -19,5 +20,8 @@ it('advice to remove a damaged standby file names --join, without which the mach
   const disk = new MemoryDisk();
   await disk.makeFolder('/data');
   await disk.write('/data/standby.json', '{', { sync: false });
-  await expect(readStandbyInfo('/data', disk)).rejects.toThrow(/^--data-dir: .*, with --join$/);
+  expect(await readStandbyInfo('/data', disk).catch(ConfigError.from)).toHaveProperty(
+    'message',
+    expect.stringMatching(/^--data-dir: .*, with --join$/),
+  );
 });

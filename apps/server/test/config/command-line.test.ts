@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { lacks } from '@understudy/testbed';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
 import { namingVariables } from '../../src/config/environment.js';
 import { CombinationError } from '../../src/config/flag-errors.js';
 
 function configOf(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Config {
   const parsed = parseCommandLine(argv, env, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveFlags(parsed.flags, false);
+  return resolveConfig(parsed.flags, false);
 }
 
 describe('command line', () => {

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { completeConfig, resolveConfig } from '../../src/config/config.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
 import { optionNameOf } from '../../src/config/flags/flag.js';
 import { DIRECT_FLAGS } from '../../src/config/flags/flag-names.js';
-import type { PublicConfig } from '../../src/config/public-config.js';
 
-function configOf(argv: readonly string[], env = {}): PublicConfig {
+function configOf(argv: readonly string[], env = {}): Config {
   const parsed = parseCommandLine(argv, env, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('the flags do not run a server');
   return resolveConfig(parsed.flags, false);
@@ -15,32 +14,13 @@ describe('a row of the flag table', () => {
   it('is enough to bring a value or its default to the server', () => {
     const defaults = configOf([]);
     for (const flag of DIRECT_FLAGS) expect(Reflect.get(defaults, optionNameOf(flag)), flag.name).toBe(flag.default);
-    expect(completeConfig(configOf(['--stop-delay=2s']))).toMatchObject({ stopDelayMs: 2000 });
+    expect(configOf(['--stop-delay=2s'])).toMatchObject({ stopDelayMs: 2000 });
   });
 
   it('is not copied to the configuration if it is indirect', () => {
     const config = configOf(['--auth-token-ttl=7']);
     expect(config.authTokenTtlMs).toBe(7000);
     expect(config).not.toHaveProperty('authTokenTtlSeconds');
-  });
-});
-
-describe('a configuration built by a program', () => {
-  const full = configOf(['--election-timeout=1s']);
-
-  it.each(['stopDelayMs', 'walEngine', 'console', 'earlyFailover', 'clusterSecret', 'compactHashCheckIntervalMs'])(
-    'gets the default of %s if that is missing or undefined',
-    (name) => {
-      const given = { ...full, [name]: undefined };
-      expect(completeConfig(given)).toEqual(full);
-      Reflect.deleteProperty(given, name);
-      expect(completeConfig(given)).toEqual(full);
-    },
-  );
-
-  it('keeps 0 and false', () => {
-    const given = { ...full, scrubIntervalMs: 0, console: false };
-    expect(completeConfig(given)).toEqual(given);
   });
 });
 

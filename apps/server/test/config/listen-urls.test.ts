@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { lacks, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
+import { resolveConfig } from '../../src/config/config.js';
 import type { RunningServer } from '../../src/running-server.js';
 import { startServer } from '../../src/start-server.js';
 import { createLogger } from '../../src/telemetry/logger.js';
@@ -32,7 +32,7 @@ async function start(...flags: string[]): Promise<RunningServer> {
   const usual = [`--data-dir=${join(directory, 'data')}`, `--listen-peer-urls=${ANY_PORT}`];
   const parsed = parseCommandLine([...usual, ...flags], {}, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('the flags do not run a server');
-  const server = await startServer({ logger: createLogger('n', 'silent', 'json') }, resolveFlags(parsed.flags, false));
+  const server = await startServer({ logger: createLogger('n', 'silent', 'json') }, resolveConfig(parsed.flags, false));
   servers.push(server);
   return server;
 }
@@ -103,14 +103,4 @@ describe('on a unix socket', () => {
     await start(`--listen-client-urls=unix://${socket}`);
     await waitUntil('it is ready', async () => (await askSocket(socket, '/readyz')) === 200);
   });
-});
-
-it('a program may make the configuration itself, without what has a default', async () => {
-  const parsed = parseCommandLine([`--data-dir=${directory}`, `--listen-peer-urls=${ANY_PORT}`], {}, '0.0.0');
-  if (parsed.kind !== 'run') throw new Error('the flags do not run a server');
-  const all: Config = { ...resolveFlags(parsed.flags, false), listenClientUrls: [ANY_PORT] };
-  const { listenClientHttpUrls, discovery, bcryptCost, compactHashCheckIntervalMs, metrics, logOutputs, ...own } = all;
-  const server = await startServer({ logger: createLogger('n', 'silent', 'json') }, own);
-  servers.push(server);
-  await waitUntil('it is ready', async () => (await fetch(`${server.clientUrls[0]}/readyz`)).ok);
 });

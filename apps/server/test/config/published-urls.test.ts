@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { addressWarnings } from '../../src/config/address-warnings.js';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
 import { configWarnings } from '../../src/config/config-warnings.js';
 
 // 192.0.2.0/24 is kept for documents: no machine has such an address. Nothing here is dialled.
 function configOf(line: string, ownHost: string | null = null): Config {
   const parsed = parseCommandLine(line.split(' ').filter(Boolean), {}, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('the flags start no server');
-  return resolveFlags(parsed.flags, false, { peers: [], ownHost });
+  return resolveConfig(parsed.flags, false, { peers: [], ownHost });
 }
 
 const NAMES: Readonly<Record<string, string[]>> = { debian: ['127.0.1.1'], good: ['192.0.2.1'], other: ['192.0.2.7'] };

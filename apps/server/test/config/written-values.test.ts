@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { whyUnexpanded } from '@understudy/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
 import { formatValue } from '../../src/config/flags/flag.js';
 import { FLAGS } from '../../src/config/flags/flag-names.js';
 import { sharedFlags } from '../../src/config/shared-flags.js';
@@ -13,7 +13,7 @@ import { sharedFlags } from '../../src/config/shared-flags.js';
 function configOf(argv: readonly string[], env: Record<string, string> = {}): Config {
   const parsed = parseCommandLine(argv, env, '1.2.3');
   if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveFlags(parsed.flags, false);
+  return resolveConfig(parsed.flags, false);
 }
 
 function fromYaml(text: string): Config {

@@ -1,7 +1,7 @@
 /** Corrupts the state of a running member, as a failing disk would. */
 import { open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dataDirectoryOf } from '@understudy/data-dir';
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 
 const SECTOR_BYTES = 512;
 

@@ -1,8 +1,8 @@
 // Machines lose their disks and start again. No empty store may serve under the identity of a cluster that had data.
 import { readdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { type ClusterReport, formatId } from '@understudy/cluster/internal/tables';
 import { recoverSurvivor } from '@understudy/data-dir';
-import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { equalMachines } from './equal-machines.js';

@@ -3,7 +3,7 @@
  * closed in order, so that no checksum has anything to say.
  */
 import { Client } from '@understudy/client';
-import { dataDirectoryOf } from '@understudy/data-dir';
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 import { PutRequest } from '@understudy/protocol';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { etcdTools, lacks } from '@understudy/testbed';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
 import { FLAGS, flagOf, otherEtcdFlagOf } from '../../src/config/flags/flag-names.js';
 
 /** Defaults that etcd prints in other words than it takes them. */
@@ -13,7 +13,7 @@ const PRINTED: Readonly<Record<string, string>> = { 'math.MaxUint32': '429496729
 function configOf(...argv: string[]): Config {
   const parsed = parseCommandLine(argv, {}, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveFlags(parsed.flags, false);
+  return resolveConfig(parsed.flags, false);
 }
 
 describe.skipIf(lacks('go'))('etcd 3.7', { timeout: 900_000 }, () => {

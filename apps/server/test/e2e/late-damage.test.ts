@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client, op } from '@understudy/client';
-import { dataDirectoryOf } from '@understudy/data-dir';
+import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 import { openLevelStore } from '@understudy/store';
 import { completed } from '@understudy/store/testing';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';

@@ -1,6 +1,6 @@
 /** Who sends a new learner its copy of the state: a voter that follows, as long as one can. */
 import { Client } from '@understudy/client';
-import { formatId } from '@understudy/state-machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { TestCluster, type TestMember } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seen } from './ladder-status.js';

@@ -1,16 +1,5 @@
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import {
-  archiveMember,
-  clearStandbyInfo,
-  formerMemberIds,
-  newStandbyInfo,
-  readStandbyInfo,
-  writeStandbyInfo,
-} from '@understudy/data-dir';
-import type { ClusterReport, MemberView } from '@understudy/state-machine';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { ClusterReport, MemberView } from '@understudy/cluster/internal/tables';
+import { describe, expect, it } from 'vitest';
 import { clientTargets } from '../../src/forwarding/client-target.js';
 
 function member(number: number, more: Partial<MemberView> = {}): MemberView {
@@ -45,40 +34,5 @@ describe('a standby sends clients', () => {
   it('nowhere while no member is known, or none has published a URL', () => {
     expect(clientTargets(null, [])).toEqual([]);
     expect(clientTargets(cluster([member(1, { clientUrls: [] })], 1), [])).toEqual([]);
-  });
-});
-
-describe('the data directory of a standby', () => {
-  let directory: string;
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'standby-'));
-  });
-  afterEach(() => rm(directory, { recursive: true }));
-
-  it('keeps standby.json until that is cleared', async () => {
-    expect(await readStandbyInfo(directory)).toBeNull();
-    const info = newStandbyInfo(cluster([member(1)], 1));
-    await writeStandbyInfo(directory, info);
-    expect(await readStandbyInfo(directory)).toEqual(info);
-    expect(await readdir(directory)).toEqual(['standby.json']);
-    await clearStandbyInfo(directory);
-    expect(await readStandbyInfo(directory)).toBeNull();
-  });
-
-  it.each(['', '{', '{"version":2,"registration":"00000000000000aa","cluster":null}', '{"version":1,"cluster":null}'])(
-    'is refused if standby.json cannot be read: %s',
-    async (text) => {
-      await writeFile(join(directory, 'standby.json'), text);
-      await expect(readStandbyInfo(directory)).rejects.toThrow(/standby\.json cannot be read/);
-    },
-  );
-
-  it('keeps the data and the ids of the last two times that the machine was a member', async () => {
-    for (const id of [0xa, 0xb, 0xc]) {
-      await mkdir(join(directory, 'member'));
-      await archiveMember(directory, id);
-    }
-    expect(await readdir(directory)).toEqual(['removed-000002-000000000000000b', 'removed-000003-000000000000000c']);
-    expect(await formerMemberIds(directory)).toEqual(['000000000000000b', '000000000000000c']);
   });
 });

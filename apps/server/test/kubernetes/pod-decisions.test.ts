@@ -1,7 +1,7 @@
 /** Whether a pod may be ready, may stop, and may dial a name. The pod is `db-0` of cluster `a`. */
 
 import type { Answer } from '@understudy/cluster/internal/peers';
-import { type ClusterReport, newMemberRecord } from '@understudy/state-machine';
+import { type ClusterReport, newMemberRecord } from '@understudy/cluster/internal/tables';
 import { describe, expect, it } from 'vitest';
 import { type Network, systemEnvironment } from '../../src/environment.js';
 import { type FoundRecord, NOT_READ } from '../../src/kubernetes/cluster-record.js';

@@ -2,7 +2,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setMemberAside } from '@understudy/data-dir';
 import { lacks } from '@understudy/testbed';
 import pino from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -87,7 +86,11 @@ describe.skipIf(lacks('openssl'))('the storage defaults', () => {
     record({ clusterId: 'a' });
     expect(await start('db-1')).toEqual(PLAIN);
     compactOn('db-0');
-    if (isSetAside) await setMemberAside(volumeOf('db-0'), 1, systemEnvironment.disk);
+    if (isSetAside)
+      await systemEnvironment.disk.rename(
+        join(volumeOf('db-0'), 'member'),
+        join(volumeOf('db-0'), 'removed-000001-0000000000000001'),
+      );
     expect(await start('db-0', { autoCompactionRetention: '5h' })).toMatchObject({ quota: PLAIN.quota });
     for (const name of ['db-0', 'db-1']) expect(await start(name)).toEqual(OFFERED);
   });

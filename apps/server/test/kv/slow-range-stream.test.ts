@@ -5,7 +5,6 @@ import type { TypedStreamHandler } from '@understudy/rpc-server';
 import { LadderTable } from '@understudy/state-machine';
 import { expect, it, vi } from 'vitest';
 import { addRangeStream } from '../../src/kv/range-stream.js';
-import { defaultFindings } from '../../src/member/compat/released-member.js';
 import { openMemoryMvcc, roomOf } from '../memory-mvcc.js';
 
 const KEYS = 300;
@@ -14,7 +13,7 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 function openStream(mvcc: Mvcc, sink: object): TypedStreamHandler<RangeRequest> {
   const member = {
     state: { mvcc, confState: { voters: [1] }, ladder: new LadderTable() },
-    findings: defaultFindings(),
+    findings: { identity: { secondLeader: null }, problem: () => null, isWithheld: () => false },
     memory: roomOf(mvcc),
     header: () => undefined,
     config: { maxRequestBytes: 20_000, initialRootPassword: null },

@@ -1,16 +1,9 @@
 /** When the leader raises the version of the cluster, and what the gate lets through before and after. */
 import { EventEmitter } from 'node:events';
-import {
-  type Command,
-  commands,
-  commonVersion,
-  LadderTable,
-  type MemberRecord,
-  MemberTable,
-  newMemberRecord,
-  ReplicatedState,
-} from '@understudy/state-machine';
+import { type MemberRecord, MemberTable, newMemberRecord } from '@understudy/cluster/internal/tables';
+import { type Command, commands, commonVersion, LadderTable, ReplicatedState } from '@understudy/state-machine';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { DEFAULTS } from '../../src/config/defaults.js';
 import { VersionRaiser } from '../../src/ladder/version-raiser.js';
 import { Member, type MemberDeps } from '../../src/member/member.js';
 
@@ -43,7 +36,7 @@ function leaderOf(...protocols: Protocol[]) {
   });
   const node = Object.assign(new EventEmitter(), { isLeader: true, term: 2, status: () => ({ peers }), propose });
   setInterval(() => node.emit('tick', 0), 1000);
-  const config = { electionTimeoutMs: 1000, heartbeatIntervalMs: 1000 };
+  const config = { ...DEFAULTS, electionTimeoutMs: 1000, heartbeatIntervalMs: 1000 };
   const metrics = { operations: { proposed: () => undefined } };
   const member = new Member({ id: 1, node, state, config, metrics } as unknown as MemberDeps);
   return { member, state, peers, propose, publish, raiser: new VersionRaiser(member) };

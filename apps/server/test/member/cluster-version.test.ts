@@ -1,5 +1,5 @@
 /** The reported versions: of one member, of members of several releases, and on a request for a downgrade. */
-import { type MemberRecord, newMemberRecord } from '@understudy/state-machine';
+import { type MemberRecord, newMemberRecord } from '@understudy/cluster/internal/tables';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { clusterVersion } from '../../src/member/cluster-version.js';
 import { ETCD_API_VERSION, minorVersion } from '../../src/version.js';

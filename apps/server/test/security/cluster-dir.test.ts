@@ -22,7 +22,7 @@ import { lacks, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ctl } from '../../../ctl/test/ctl-output.js';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
 import { configWarnings } from '../../src/config/config-warnings.js';
 import type { ListeningServer } from '../../src/running-server.js';
 import type { StartOptions } from '../../src/start-options.js';
@@ -48,7 +48,7 @@ async function init(machines = '10.0.0.1,10.0.0.2,10.0.0.3', ...flags: string[])
 function configOf(folder: string, ownHost = '10.0.0.1', flags: string[] = [], env = {}): Config {
   const parsed = parseCommandLine([`--cluster-dir=${folder}`, ...flags], env, '');
   if (parsed.kind !== 'run') throw new Error('the flags do not run a server');
-  const config = resolveFlags(parsed.flags, false, { peers: [], ownHost });
+  const config = resolveConfig(parsed.flags, false, { peers: [], ownHost });
   expect(parsed.ignored).toEqual([]);
   return config;
 }

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { Registrar } from '@understudy/cluster/internal/ladder';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { StandbyReport } from '@understudy/protocol';
-import { formatId } from '@understudy/state-machine';
 import { waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type LoneServer, startLoneServer } from '../lone-server.js';

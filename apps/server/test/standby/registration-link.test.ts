@@ -1,5 +1,5 @@
-import { linkToLeader } from '@understudy/cluster/internal/released';
-import { formatId } from '@understudy/state-machine';
+import { linkToLeader } from '@understudy/cluster/internal/machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { freePorts } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { SYSTEM_DIAL } from '../../src/net/dial.js';

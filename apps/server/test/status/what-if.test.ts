@@ -1,3 +1,4 @@
+import { formatId, MemberTable, newMemberRecord, StandbyTable } from '@understudy/cluster/internal/tables';
 import {
   type ClusterView,
   MEMBER_DEFAULTS,
@@ -8,7 +9,7 @@ import {
   trackMember,
 } from '@understudy/membership';
 import { WhatIfCommand } from '@understudy/protocol';
-import { formatId, LadderTable, MemberTable, newMemberRecord, StandbyTable } from '@understudy/state-machine';
+import { LadderTable } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
 import { carryOut } from '../../src/status/what-if/carry-out.js';
 import { tryCommand } from '../../src/status/what-if/commands.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../../src/config/command-line.js';
-import { type Config, resolveFlags } from '../../src/config/config.js';
+import { type Config, resolveConfig } from '../../src/config/config.js';
 import { createLogger } from '../../src/telemetry/logger.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'logger-'));
@@ -12,7 +12,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 function configOf(...argv: string[]): Config {
   const parsed = parseCommandLine(argv, {}, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveFlags(parsed.flags, false);
+  return resolveConfig(parsed.flags, false);
 }
 
 describe('the log', () => {

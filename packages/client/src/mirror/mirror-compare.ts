@@ -3,11 +3,7 @@ import type { Keyspace } from '../keyspace/keyspace.js';
 import type { KeyValue } from '../kv/key-value.js';
 import { readPages } from '../kv/pages.js';
 import { compareBytes } from '../runtime/bytes.js';
-import type { EtcdGateway } from './etcd-gateway.js';
 import type { MirrorKeys } from './mirror-keys.js';
-
-/** What a mirror needs of the destination: both `Client` and `EtcdGateway` have it. */
-export type MirrorDestination = Pick<EtcdGateway, 'range' | 'txn'>;
 
 export interface MirrorCheck {
   /** The revisions that were compared, of the source and of the destination. */
@@ -22,7 +18,7 @@ export interface MirrorCheck {
 
 export interface MirrorSides {
   readonly source: Keyspace;
-  readonly destination: MirrorDestination;
+  readonly destination: Keyspace;
   readonly keys: MirrorKeys;
   readonly pageKeys: number;
 }

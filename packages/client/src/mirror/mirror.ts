@@ -11,7 +11,7 @@ import type { Bytes } from '../kv/key-range.js';
 import { op } from '../kv/txn.js';
 import { compareBytes } from '../runtime/bytes.js';
 import type { WatchEvent } from '../watch/watcher.js';
-import { alignKeys, findDifferences, type MirrorCheck, type MirrorDestination } from './mirror-compare.js';
+import { alignKeys, findDifferences, type MirrorCheck } from './mirror-compare.js';
 import { MirrorKeys } from './mirror-keys.js';
 
 export interface MirrorProgress {
@@ -66,7 +66,7 @@ const NEVER = new AbortController().signal;
 /** Copies a prefix to another cluster and keeps the copy up to date. */
 export class Mirror {
   private readonly source: Keyspace;
-  private readonly destination: MirrorDestination;
+  private readonly destination: Keyspace;
   private readonly options: MirrorOptions;
   private readonly keys: MirrorKeys;
   private readonly pageKeys: number;
@@ -77,7 +77,7 @@ export class Mirror {
   private puts = 0;
   private deletes = 0;
 
-  constructor(source: Keyspace, destination: MirrorDestination, options: MirrorOptions = {}) {
+  constructor(source: Keyspace, destination: Keyspace, options: MirrorOptions = {}) {
     this.source = source;
     this.destination = destination;
     this.options = known(options, NAMES);

@@ -65,34 +65,23 @@ function asDamage(error: unknown): WalError {
   throw error;
 }
 
-interface LogWithPeers {
-  readonly log: WalLevel;
-  readonly known: KnownMembers;
-}
-
 /**
  * Checks that a log and a state belong together, and refetches a log that ends before the state. If the state ends before
  * the log begins, this resolves with that damage, and otherwise with null.
  */
 export async function reconcileLog(
-  deps: LogRepairDeps,
-  opened: LogWithPeers,
+  { logger, refuse }: LogRepairDeps,
+  { log, known }: { readonly log: WalLevel; readonly known: KnownMembers },
   durable: SnapshotMeta,
 ): Promise<string | null> {
-  const match = matchLogAndState(opened.log, durable);
-  if (match.kind === 'log-behind') await refetchLog(deps, opened, durable, match.damage);
-  return match.kind === 'state-behind' ? match.damage : null;
-}
-
-/** For a log that ends before its state. It may be an older copy, without the member's latest votes. */
-export async function refetchLog(
-  { logger, refuse }: LogRepairDeps,
-  { log, known }: LogWithPeers,
-  durable: SnapshotMeta,
-  damage: string,
-): Promise<void> {
+  const match = matchLogAndState(log, durable);
+  if (match.kind === 'agree') return null;
+  const { damage } = match;
+  if (match.kind === 'state-behind') return damage;
   if (!canRecoverFromPeers(known)) throw refuse(damage);
   logger.error({ damage }, 'the log is behind its state: this member refetches the lost entries from its peers');
+  // It may be an older copy, without the member's latest votes.
   const recovery = { reason: damage, highWaterIndex: durable.index, highWaterTerm: durable.term, voteProven: false };
   await promisify(log.beginRecovery).call(log, recovery);
+  return null;
 }

@@ -21,3 +21,4 @@ export {
 } from '../bootstrap/existing-cluster.js';
 export { machinesAt, planBootstrap, waitForAll, waitForBootstrapBy } from '../bootstrap/new-cluster.js';
 export { probeMachines } from '../bootstrap/probe.js';
+export { planRestart, type StoredIdentity } from '../bootstrap/restart.js';

@@ -1,6 +1,6 @@
 /** A data directory: its layout, the repair of its log, and recovery. */
 
-export { hasPeers, openOrRepairLog, reconcileLog, refetchLog } from '../directory/damage.js';
+export { hasPeers, openOrRepairLog, reconcileLog } from '../directory/damage.js';
 export {
   type DataDirectory,
   dataDirectoryOf,
@@ -15,9 +15,9 @@ export {
 } from '../directory/data-directory.js';
 export type { ForcedCluster } from '../directory/force-new-cluster.js';
 export { type KnownMembers, readKnownMembers } from '../directory/known-members.js';
-export { matchLogAndState } from '../directory/log-and-state.js';
 export { batchesAfter } from '../directory/log-batches.js';
 export { recoverMember, rehearseRecovery } from '../directory/recover-member.js';
+export { readRecoveredClusters } from '../directory/recovered-clusters.js';
 export { createMember } from '../directory/replace-member.js';
 export { readStandbyInfo } from '../directory/standby-info.js';
 export { readAddresses } from '../identity/address-file.js';

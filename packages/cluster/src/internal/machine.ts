@@ -23,4 +23,5 @@ export { repeat, repeatWithTime } from '../runtime/repeat.js';
 export { searchCluster } from '../standby/cluster-search.js';
 export type { Find, StandbyMachine } from '../standby/contracts.js';
 export type { ConnectToMember } from '../standby/registration-link.js';
+export { linkToLeader } from '../standby/registration-link.js';
 export { StandbyLoop } from '../standby/standby-loop.js';

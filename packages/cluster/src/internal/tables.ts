@@ -1,5 +1,7 @@
 /** Ids, records, and the replicated tables that a host stores beside its own data. */
 
+export { encodeConfChangeContext } from '../records/conf-change-context.js';
+export type { RaiseVersion, SetDrain, SetLeave, SetPolicy, SetSilences } from '../records/ladder-requests.js';
 export { bootstrapClusterId, bootstrapMemberId, formatId, parseId, randomId } from '../records/member-id.js';
 export {
   type MemberRecord,
@@ -8,9 +10,14 @@ export {
   type ProtocolRange,
 } from '../records/member-record.js';
 export { type ClusterReport, isLearner, type MemberView } from '../records/member-view.js';
-export type { StandbyRecord } from '../records/standby-record.js';
+export type {
+  ForgetStandbys,
+  RegisterStandbys,
+  ReleaseStandby,
+  ReserveStandby,
+  StandbyRecord,
+} from '../records/standby-record.js';
 export {
-  type AutomaticRemoval,
   AutomationTable,
   LADDER_PREFIX,
   type LadderOutcome,
@@ -21,7 +28,9 @@ export { applyChange, refuseChange, TABLE_KEYS, tableOf } from '../tables/conf-c
 export { hasLeft } from '../tables/has-left.js';
 export { clusterReport, protocolOf } from '../tables/member-state.js';
 export { MemberTable } from '../tables/member-table.js';
+export type { StandbyOutcome } from '../tables/standby-table.js';
 export { StandbyTable } from '../tables/standby-table.js';
+export type { PublishOutcome } from '../tables/table-commands.js';
 export {
   type TableCommand,
   type TableCommandName,

@@ -38,7 +38,7 @@ export function storedSettings({ spareLearners, ...settings }: Partial<SparePoli
 export class CurrentPolicy {
   readonly #deps: CurrentPolicyDeps;
   readonly #basis: PolicyBasis;
-  /** The settings in the options; proposed if the cluster has none yet. The name is released. */
+  /** The settings in the options; proposed if the cluster has none yet. */
   readonly fromFlags: PolicySettings;
   #resolved: { readonly table: AutomationTable; readonly version: number; readonly policy: Policy } | null = null;
 

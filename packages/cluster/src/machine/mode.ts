@@ -44,7 +44,7 @@ export type ClusterChange =
   | { readonly kind: 'reopen'; readonly plan: MemberPlan | null };
 
 export interface Mode {
-  /** `peer` is the released name for a member. */
+  /** `peer` is a member. */
   readonly kind: 'peer' | 'standby';
   /** 0 on a standby. */
   readonly memberId: number;

@@ -80,7 +80,7 @@ export function openMemberTransport(
             ...member,
             configIndex: configIndex(),
             leader: node().leader,
-            usersOn: requiresAuthentication(),
+            requiresAuthentication: requiresAuthentication(),
           },
           hello,
         ),

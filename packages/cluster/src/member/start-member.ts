@@ -30,7 +30,6 @@ export interface ClusterMember<State extends MemberState = MemberState, Node ext
   /** See `ClusterReport`. */
   readonly recoveredClusterIds?: readonly string[];
   readonly directoryId: string;
-  /** This name and the next are released. */
   readonly life: Incarnation;
   readonly founding: BootstrapIdentity;
   readonly node: Node;

@@ -24,8 +24,8 @@ export interface AdmittingMember {
   readonly founding?: Pick<BootstrapIdentity, 'objection'>;
   /** 0 if it knows none. */
   readonly leader: number;
-  /** True while authentication is enabled, or if this member has a cluster secret. The name is released. */
-  readonly usersOn?: boolean;
+  /** True while authentication is enabled, or if this member has a cluster secret. */
+  readonly requiresAuthentication?: boolean;
 }
 
 export function admit(member: AdmittingMember, hello: PeerHello): Verdict {
@@ -50,7 +50,7 @@ export function admit(member: AdmittingMember, hello: PeerHello): Verdict {
  * not know that it has started.
  */
 function mustBeDialled(hello: PeerHello, member: AdmittingMember): boolean {
-  if (member.usersOn !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
+  if (member.requiresAuthentication !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
   // Restored members have users, and none has started: if all of them waited to be the caller, no stream would open.
   if (member.state.members.get(member.plan.memberId)?.directoryId === '') return false;
   const isCurrent = member.leader === member.plan.memberId || !isAhead(hello, member);

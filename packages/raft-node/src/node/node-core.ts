@@ -105,11 +105,6 @@ export class NodeCore<Result, Local> {
     return this.#components.proposals.count + this.#components.reads.count;
   }
 
-  /** @deprecated Use `pendingRequests`, which also counts reads. */
-  get pendingProposals(): number {
-    return this.#components.proposals.count;
-  }
-
   /** See `RaftNode.prioritizeLearners`. */
   prioritizeLearners(ids: readonly number[]): void {
     this.#components.priorities.urgent = [...ids];

@@ -1,8 +1,5 @@
 /** Timers for deadlines that may exceed the limit of Node's timers: those would fire at once. */
-import * as waiting from '@understudy/waiting';
-
-// A re-export would name the unpublished package in the declarations.
-export const MAX_TIMER_MS = waiting.MAX_TIMER_MS;
+import { MAX_TIMER_MS } from '@understudy/waiting';
 
 /** Undefined if `afterMs` exceeds the limit of some 25 days, which no caller waits for. */
 export function startDeadline(afterMs: number, over: () => void): NodeJS.Timeout | undefined {

@@ -8,7 +8,7 @@ import type { HostGuard } from '../http/host-guard.js';
 import { carriesCredentials } from '../proxy/credentials.js';
 import { forwardRequest } from '../proxy/forward-http.js';
 import { Http2Forwarding } from '../proxy/forward-http2.js';
-import { type ForwardedSocket, forwardSocket } from '../proxy/forward-socket.js';
+import { type ForwardedSocket, forwardUpgrade } from '../proxy/forward-socket.js';
 import type { ForwardOptions } from '../proxy/member-socket.js';
 import { RedirectTargets } from '../proxy/redirect-targets.js';
 import { directionsTo, type RefusalDeps, refuseRequest, refuseUpgrade } from '../proxy/refusal.js';
@@ -64,7 +64,7 @@ export function forwardingBackend(deps: ForwardingBackendDeps, options: Forwardi
         refuseUpgrade(refusals, request, socket).catch(onDefect);
         return;
       }
-      const pipe = forwardSocket(request, socket, head, members, tls, deps);
+      const pipe = forwardUpgrade(request, socket, head, members, tls, deps);
       webSockets.add(pipe);
       socket.once('close', () => webSockets.delete(pipe));
     },

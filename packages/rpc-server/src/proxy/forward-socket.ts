@@ -33,18 +33,6 @@ export function forwardUpgrade(
   targets: readonly URL[],
   tls: DialTls | undefined,
   options: ForwardOptions = {},
-): { close(): void } {
-  return forwardSocket(request, socket, head, targets, tls, options);
-}
-
-/** `forwardUpgrade`, whose released type has no `drain`. */
-export function forwardSocket(
-  request: IncomingMessage,
-  socket: Duplex,
-  head: Buffer,
-  targets: readonly URL[],
-  tls: DialTls | undefined,
-  options: ForwardOptions,
 ): ForwardedSocket {
   const boundary = new WebSocketBoundary();
   let owesGoaway = false;

@@ -10,7 +10,7 @@ import type {
   SetPolicy,
   SetSilences,
   StandbyOutcome,
-} from '@understudy/cluster/internal/released';
+} from '@understudy/cluster/internal/tables';
 import {
   type LadderOutcome,
   type MemberRecord,

@@ -1,8 +1,7 @@
 /** The table of all replicated commands. */
 
 import { strict as assert } from 'node:assert';
-import type { PublishOutcome } from '@understudy/cluster/internal/released';
-import type { MemberRecord } from '@understudy/cluster/internal/tables';
+import type { MemberRecord, PublishOutcome } from '@understudy/cluster/internal/tables';
 import { changeAuth, grantToken } from './access.js';
 import { changeAlarms, raiseAlarm } from './alarms.js';
 import { nameBackupOwner, recordBackups } from './backups.js';

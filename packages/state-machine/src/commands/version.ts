@@ -3,7 +3,7 @@
  * entry whatever its result, so the way back ends when it is committed.
  */
 
-import type { RaiseVersion } from '@understudy/cluster/internal/released';
+import type { RaiseVersion } from '@understudy/cluster/internal/tables';
 import { versionedCodec } from '@understudy/store/internal';
 import { NEWEST_CLUSTER_VERSION } from '../records/cluster-version.js';
 import { tableCommand } from './command.js';

@@ -1,6 +1,5 @@
 /** The table of the ladder, with the rows that the server keeps in it: events, migration, memory limits and backups. */
 import {
-  type AutomaticRemoval,
   AutomationTable,
   LADDER_PREFIX,
   type LadderOutcome,
@@ -43,11 +42,6 @@ export class LadderTable extends AutomationTable {
   setBackups(row: BackupsRow): void {
     this.#backups = row;
     this.#dirty.add('backups');
-  }
-
-  /** @deprecated Use `recordRemoval`. */
-  noteRemoval(removal: AutomaticRemoval): void {
-    this.recordRemoval(removal);
   }
 
   override membersChanged(members: MemberTable): void {

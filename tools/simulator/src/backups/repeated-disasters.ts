@@ -4,9 +4,10 @@
  */
 import { mkdir } from 'node:fs/promises';
 import { BackupError } from '@understudy/backup';
+import { newMemberRecord } from '@understudy/cluster/internal/tables';
 import { ConfigError } from '@understudy/data-dir';
 import { type Config, createLogger } from '@understudy/server';
-import { bootstrapFromBackup, newMemberRecord } from '@understudy/server/testing';
+import { bootstrapFromBackup } from '@understudy/server/internal';
 import type { MemoryFiles } from '@understudy/store/testing';
 import { afterCommand } from '../disasters/offline.js';
 import { configAt, peerUrl } from '../machines/first-flags.js';

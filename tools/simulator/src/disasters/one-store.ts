@@ -2,7 +2,7 @@
  * No empty or different store ever serves under the identity of a cluster that had data. This is judged by the answers
  * to clients alone. They only put new keys, so a store is a list: one key for each revision.
  */
-import { formatId } from '@understudy/state-machine';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { Violation } from '../violation.js';
 
 export interface Identity {

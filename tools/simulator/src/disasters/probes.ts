@@ -1,4 +1,6 @@
 /** The clients of a disaster. They put and read at any member, of whichever cluster, and have each answer checked. */
+
+import { formatId } from '@understudy/cluster/internal/tables';
 import {
   KVService,
   MaintenanceService,
@@ -7,7 +9,6 @@ import {
   type ResponseHeader,
   type SnapshotResponse,
 } from '@understudy/protocol';
-import { formatId } from '@understudy/state-machine';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine, Peer } from '../machines/machine.js';
 import type { Random } from '../random.js';

@@ -3,7 +3,7 @@
  * there is no leader, and given up if the cluster refuses.
  */
 
-import type { MemberRecord } from '@understudy/state-machine';
+import type { MemberRecord } from '@understudy/cluster/internal/tables';
 import { HungUp } from '../machines/base-machine.js';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine, Peer } from '../machines/machine.js';

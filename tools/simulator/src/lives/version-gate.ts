@@ -2,13 +2,10 @@
  * No command is committed that the release of a member does not know, and a version that was raised never falls. A
  * machine of a former release is one with `--max-cluster-version`.
  */
+
+import type { MemberRecord } from '@understudy/cluster/internal/tables';
 import type { Command } from '@understudy/raft-node';
-import {
-  decodeEntry,
-  type MemberRecord,
-  NEWEST_CLUSTER_VERSION,
-  type ReplicatedState,
-} from '@understudy/state-machine';
+import { decodeEntry, NEWEST_CLUSTER_VERSION, type ReplicatedState } from '@understudy/state-machine';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import { Violation } from '../violation.js';

@@ -5,7 +5,7 @@ import type { ClusterView, Plan } from '@understudy/membership';
 import { type ConfState, EntryType } from '@understudy/raft-core';
 import type { LeaderChange } from '@understudy/raft-node';
 import type { Config, ReplicaSet } from '@understudy/server';
-import { WsTransport } from '@understudy/server/testing';
+import { WsTransport } from '@understudy/server/internal';
 import type { VirtualClock } from '../virtual-clock.js';
 import { BaseFleet } from './base-fleet.js';
 import { clientUrl, type Founding, firstConfig, peerUrl } from './first-flags.js';

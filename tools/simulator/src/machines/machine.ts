@@ -4,6 +4,7 @@
  */
 
 import type { ObjectStore } from '@understudy/backup';
+import type { StandbyLoop } from '@understudy/cluster/internal/machine';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import {
   type Config,
@@ -14,7 +15,7 @@ import {
   type ServerEnd,
   startServer,
 } from '@understudy/server';
-import type { OpenMember, OpenServices, PeerMode, StandbyLoop, StandbyMode } from '@understudy/server/testing';
+import type { OpenMember, OpenServices, PeerMode, StandbyMode } from '@understudy/server/internal';
 import type { MemoryFiles } from '@understudy/store/testing';
 import { BaseMachine, RESTART_MS } from './base-machine.js';
 import type { Fleet } from './fleet.js';

@@ -33,7 +33,7 @@ export function ownProblems(member: Member): Problem[] {
     problems.push(problemOf('auth-pending', self));
   // A reader needs no vote.
   if (ownFault(member.node) === 'vote-lost' && !member.isReader) problems.push(problemOf('vote-lost', self));
-  const syncMs = member.slowSyncMs?.();
+  const syncMs = member.slowSyncMs();
   if (syncMs !== undefined) problems.push(problemOf('disk-slow', self, `a sync takes ${(syncMs / 1000).toFixed(1)}s`));
   const shortage = member.isLearner ? member.memory.ownShortage() : null;
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
@@ -42,8 +42,8 @@ export function ownProblems(member: Member): Problem[] {
   // A pod compares its cluster with the record of its StatefulSet, and has another way out.
   if (identity.separateClusters && member.config.statefulSet === null)
     problems.push({ ...problemOf('other-cluster', self, identity.separateClusters), remedy: member.advice.unite });
-  problems.push(...certificateProblems(self, member.findings.certificates?.() ?? []));
-  const kept = member.keptData?.();
+  problems.push(...certificateProblems(self, member.findings.certificates()));
+  const kept = member.keptData();
   if (kept) problems.push(keptDataProblem(self, kept));
   const attached = member.findings.problem();
   if (attached) problems.push(problemOf(attached.code, self, attached.detail));
@@ -52,7 +52,7 @@ export function ownProblems(member: Member): Problem[] {
     const detail = member.state.integrity.status().corruption?.detail ?? 'its whole state is being replaced';
     problems.push(obstacle === '' ? problemOf('repairing', self, detail) : problemOf('repair-blocked', self, obstacle));
   }
-  return [...problems, ...(member.watchedProblems ?? []).flatMap((current) => current())];
+  return [...problems, ...member.watchedProblems.flatMap((current) => current())];
 }
 
 export function keptDataProblem(machine: Parameters<typeof problemOf>[1], { names, bytes }: KeptData): Problem {

@@ -49,8 +49,6 @@ export interface OpenMember extends ClusterMember<ReplicatedState, MemberNode> {
   readonly states: StateDirectory;
   /** Why this start could not use the state on disk; null if it could. */
   readonly damageAtStart: string | null;
-  /** @deprecated The server opens the peer port itself. This opens it again, with another handler for standbys. */
-  setStandbyHandler(handler: PeerBackend['onUpgrade']): void;
 }
 
 /** The end of the log that is kept in memory for followers that lag: about 5,000 small entries. */
@@ -86,7 +84,7 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
   config: Config,
   serve: (start: MemberStart<OpenMember>) => Mode,
 ): Promise<MemberHost<Mode>> {
-  const { logger, environment, peerPort } = deps;
+  const { logger, environment } = deps;
   const { disk } = environment;
   const { dataDir } = config;
   if (config.forceNewCluster) await forceByFlag(config, logger);
@@ -137,7 +135,6 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
         files,
         states,
         damageAtStart,
-        setStandbyHandler: (handler) => peerPort.open(peerBackend(member, handler)),
       };
       return serve({ ...start, member });
     },

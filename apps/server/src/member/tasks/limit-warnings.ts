@@ -17,7 +17,7 @@ const PROCESS_LIMITS = [
 
 export function warnOfLimits(member: Member, tasks: Tasks, { processUsage }: Environment): void {
   const processProblems = processUsage ? watchProcess(member, tasks, processUsage) : () => [];
-  member.watchedProblems?.push(processProblems);
+  member.watchedProblems.push(processProblems);
   const quietUntilMs = new Map<string, number>();
   tasks.every(CHECK_INTERVAL_MS, () => {
     for (const { code, text, remedy } of [...spaceProblems(member), ...processProblems()]) {

@@ -1,4 +1,4 @@
-// Uses of the client that compile against the release of version 2: each result has the type of its operation.
+// Transactions whose operations the compiler knows: each result has the type of its operation.
 import { type Client, op, type RangeResult, type TxnBuilder, type TxnResultOf } from '@understudy/client';
 import type { DeleteRangeRequest, RangeRequest } from '@understudy/protocol';
 

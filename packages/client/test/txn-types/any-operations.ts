@@ -1,4 +1,4 @@
-// Uses of the client that compile against the release of version 1, and whose types a later release once narrowed.
+// Transactions whose operations are known only at run time. These uses must compile.
 import { type Client, compare, op, type TxnBuilder, type TxnSpec } from '@understudy/client';
 
 type Operation = NonNullable<TxnSpec['success']>[number];
