@@ -1,7 +1,7 @@
 // The steps of `service install`. Each is printed, and left out in a dry run. A file is written only if it differs. It
 // is replaced atomically, and the former one is kept.
 import fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { CLUSTER_FILES } from '@understudy/data-dir/internal/cluster-dir';
 import { shellArgument } from '../output/join-environment.js';
 import { attempt, mustRun, ROOT, userNamed } from './system.js';
@@ -61,6 +61,7 @@ export class Installer {
         fs.writeFileSync(kept, former.bytes, { mode: 0o600, flush: true });
       }
       if (!fs.existsSync(dirname(path))) mustRun(['install', '-d', dirname(path)]);
+      removeUnfinished(path);
       const { writeFileAtomic } = await import('@understudy/store');
       await writeFileAtomic(path, async (file) => {
         await file.writeFile(bytes);
@@ -69,5 +70,12 @@ export class Installer {
       });
     });
     return true;
+  }
+}
+
+/** An interrupted write leaves a temporary file, which may hold a secret. */
+function removeUnfinished(path: string): void {
+  for (const name of fs.readdirSync(dirname(path))) {
+    if (name.replace(/\.[\da-f]{8}\.part$/, '.part') === `${basename(path)}.part`) fs.rmSync(join(dirname(path), name));
   }
 }

@@ -199,7 +199,7 @@ describeManual('the systemd service', () => {
     }
     await operator.run(
       1,
-      'sudo rm /usr/local/bin/systemctl; cd /etc/understudy; sudo mv cluster/ca.key cluster/.ca.key.part',
+      'sudo rm /usr/local/bin/systemctl; cd /etc/understudy; sudo mv cluster/ca.key cluster/ca.key.0123abcd.part',
     );
     await install(operator, `${INSTALL} --no-start; ! systemctl is-active understudy`);
     await install(operator);
