@@ -119,7 +119,6 @@ export class Calls<State extends ReplicaState> {
       )) as string | null;
     } catch (cause) {
       const { code, message } = toClusterError(cause);
-      if (code === 'refused') throw new ClusterError(code, `forRollout needs all members upgraded: ${message}`);
       return code === 'timeout' ? (lastReason ?? message) : message;
     }
   }
@@ -165,10 +164,6 @@ export class Calls<State extends ReplicaState> {
         answer = (await (here ?? this.#toLeader({ kind: 'propose-once' }, entry, timeoutMs))) as IdentifiedAnswer;
       } catch (cause) {
         const error = toClusterError(cause);
-        if (error.code === 'refused')
-          throw new ClusterError('refused', `a command with an id needs all members upgraded: ${error.message}`, {
-            reason: 'not-deployed',
-          });
         if (error.outcome === 'unknown') inDoubtAfter = after;
         // The attempt may have been dropped with its connection, or by a leader that failed.
         const isLost = (error.code === 'timeout' && timeoutMs < leftMs) || (error.code === 'failed' && here === null);

@@ -28,7 +28,7 @@ export class IdentifiedProposals {
    * would run before the entry that adds its fields.
    */
   tryHere(header: CommandHeader, entry: Uint8Array, timeoutMs: number): Promise<IdentifiedAnswer> | null {
-    if (!this.#state.hasVersion6 || this.#isLacked(header.name)) return null;
+    if (this.#isLacked(header.name)) return null;
     // The entry itself detects an id that was applied after `after`. This state must know all earlier ones.
     if (!header.auto && header.after > this.#node.appliedIndex) return null;
     const repeated = header.auto ? null : this.#repeated(header, this.#state.app.chosenIds);
@@ -42,7 +42,6 @@ export class IdentifiedProposals {
     const proposed = this.tryHere(header, entry, timeoutMs);
     if (proposed !== null) return proposed;
     await confirm();
-    this.#versions.checkIds();
     const { chosenIds, ids } = this.#state.app;
     const repeated = this.#repeated(header, chosenIds) ?? this.#repeated(header, ids);
     if (repeated !== null) return repeated;

@@ -1,7 +1,7 @@
 /**
  * A cluster is bootstrapped only if its machines agree on `restoreFrom`, so it never starts empty because one lacks the
  * option. A waiting machine with a backup announces the digest of its list with the second half replaced by the checksum.
- * So an earlier release waits too, and this one can tell another backup from another list.
+ * So a machine can tell another backup from another list.
  */
 
 import { type Decision, type ProbeResult, waitFor } from '../bootstrap/decision.js';

@@ -5,17 +5,9 @@ import type { StandbyCode } from '../channel/standby-channel.js';
 import { nameById } from '../member/member-name.js';
 import type { ClusterMember } from '../member/start-member.js';
 import type { MemberRecord, ProtocolRange } from '../records/member-record.js';
-import { ClusterError } from '../runtime/errors.js';
 import { encodeClone } from '../state/clone-format.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
-import {
-  allHaveShape,
-  codeVersionOf,
-  commonVersion,
-  lacksCommand,
-  lacksVersion7,
-  reshapedMembers,
-} from '../state/deployed-code.js';
+import { allHaveShape, codeVersionOf, commonVersion, lacksCommand, reshapedMembers } from '../state/deployed-code.js';
 import { encodeEntry, RAISE_VERSION, RESHAPE } from '../state/entries.js';
 import { olderCodeError } from '../state/older-code.js';
 import type { DefinedState, Reshape } from '../state/typed/defined-state.js';
@@ -37,7 +29,7 @@ export class Versions {
     this.#config = config;
   }
 
-  /** What this member publishes about its code. A leader of an earlier release must not raise past a change of shape. */
+  /** What this member publishes about its code. */
   get ownApp(): NonNullable<ProtocolRange['app']> {
     const { version, commands } = this.#config;
     const { typed, appVersion } = this.#state;
@@ -111,25 +103,15 @@ export class Versions {
     return isNew ? `a new cluster gets its version when all initial members run: ${this.#describe(behind)}` : null;
   }
 
-  /** Throws unless every member can apply a command with an id. */
-  checkIds(): void {
-    const lacking = this.#state.members.list().filter(({ protocol }) => protocol?.app === undefined);
-    if (lacking.length === 0 || this.#state.hasVersion6) return;
-    const code = lacking.every(({ protocol }) => protocol === null) ? 'unavailable' : 'refused';
-    throw new ClusterError(code, this.#describe(lacking));
-  }
-
   /** Whether a machine with this code would fail as a member. */
-  isOutdated({ appVersion: version, commands }: StandbyCode): boolean {
-    if (version === undefined) return this.#state.hasVersion6;
+  isOutdated({ appVersion: version = 0, commands }: StandbyCode): boolean {
     return olderCodeError({ version, commands }, this.#state.app.requiredCode) !== null;
   }
 
-  /** The members for whose upgrade this command waits. Older code stops by itself, unless its package is older too. */
+  /** The members for whose upgrade this command waits. Older code stops by itself. */
   membersWithout(name: string): MemberRecord[] {
     const { members, app, appVersion } = this.#state;
-    const stops = (member: MemberRecord): boolean =>
-      app.usedCommands.has(name) && codeVersionOf(member) <= appVersion && !lacksVersion7(member);
+    const stops = (member: MemberRecord): boolean => app.usedCommands.has(name) && codeVersionOf(member) <= appVersion;
     return members.list().filter((member) => lacksCommand(member, name) && !stops(member));
   }
 
@@ -137,17 +119,14 @@ export class Versions {
   whyFieldsAreMissing(): string | null {
     const awaited = this.#state.typed?.fields.awaited ?? [];
     if (awaited.length === 0 || this.whyChanging() !== null) return null;
-    const { version } = this.#config;
-    const code = version > this.#state.appVersion ? `version ${version}` : 'this release of @understudy/cluster';
-    return `${describePaths(awaited)} will be added when all members run ${code}`;
+    return `${describePaths(awaited)} will be added when all members run version ${this.#config.version}`;
   }
 
   explain(): string[] {
     const { appVersion, standbys } = this.#state;
     const members = this.#state.members.list();
     const newest = Math.max(...members.map(codeVersionOf));
-    const needs7 = members.some(({ protocol }) => protocol?.app?.reshapesTo !== undefined);
-    const behind = members.filter((member) => codeVersionOf(member) < newest || (needs7 && lacksVersion7(member)));
+    const behind = members.filter((member) => codeVersionOf(member) < newest);
     const isHeld = newest > appVersion && behind.length > 0;
     const commands = new Set(members.flatMap(({ protocol }) => protocol?.app?.commands ?? []));
     return [
@@ -174,16 +153,11 @@ export class Versions {
     return typed.fields.awaited.length > 0 || (typed.hasMigrate && version > app.shapeVersion);
   }
 
-  /** The typed state, if all members can apply a `RESHAPE` entry. */
-  get #reshapable(): DefinedState | null {
-    return this.#state.members.list().some(lacksVersion7) ? null : this.#state.typed;
-  }
-
   /** This member's own record may still be that of its former code. */
   get #nextVersion(): number {
-    const { members, confState } = this.#state;
+    const { members, confState, typed } = this.#state;
     const all = members.list();
-    const isReshape = this.#reshapable !== null && all.some(({ protocol }) => protocol?.app?.reshapesTo !== undefined);
+    const isReshape = typed !== null && all.some(({ protocol }) => protocol?.app?.reshapesTo !== undefined);
     const versions = isReshape ? reshapedMembers(all, confState.voters).map(codeVersionOf) : [commonVersion(all)];
     return Math.min(this.#config.version, ...versions);
   }
@@ -191,7 +165,7 @@ export class Versions {
   get #areFieldsDue(): boolean {
     const { typed, appVersion } = this.#state;
     if (typed === null || this.#config.version > appVersion) return false;
-    return (typed.fields.hasAdditions || this.#removals(typed, appVersion).length > 0) && this.#reshapable !== null;
+    return typed.fields.hasAdditions || this.#removals(typed, appVersion).length > 0;
   }
 
   /** The migration to this code's version may still need a field. */
@@ -203,7 +177,7 @@ export class Versions {
   }
 
   #raiseEntry(version: number): Uint8Array {
-    const typed = this.#reshapable;
+    const { typed } = this.#state;
     if (typed !== null && (typed.fields.hasAdditions || version > commonVersion(this.#state.members.list())))
       return this.#reshapeEntry(typed, version);
     return encodeEntry(RAISE_VERSION, Buffer.from(String(version)));
@@ -222,16 +196,10 @@ export class Versions {
   }
 
   #describe(members: readonly MemberRecord[]): string {
-    const describe = (member: MemberRecord): string => {
-      const { id, peerUrls, protocol } = member;
-      if (protocol === null) return `the member at ${peerUrls[0]} has not joined yet`;
-      const isEarlier = protocol.app === undefined || (this.#state.typed !== null && lacksVersion7(member));
-      const code = [
-        protocol.app && `version ${codeVersionOf(member)}`,
-        isEarlier && 'an earlier release of @understudy/cluster',
-      ];
-      return `${nameById(this.#state, id)} runs ${code.filter(Boolean).join(' on ')}`;
-    };
+    const describe = (member: MemberRecord): string =>
+      member.protocol === null
+        ? `the member at ${member.peerUrls[0]} has not joined yet`
+        : `${nameById(this.#state, member.id)} runs version ${codeVersionOf(member)}`;
     return members.map(describe).join(', ');
   }
 }

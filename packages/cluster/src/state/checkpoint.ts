@@ -12,19 +12,19 @@ import { Comparison, type SavedComparison } from './comparison.js';
 import { lacksCommand } from './deployed-code.js';
 import type { AppCode } from './older-code.js';
 
-const FORMAT = 1;
-/** Once the state has a version or an id, earlier releases must not open it. */
-const FORMAT_SINCE_VERSION_6 = 2;
-/** The tables follow the rules of this cluster version. */
-const CLUSTER_VERSION = 5;
+const FORMAT = 2;
+/** Stored checkpoints of this format have no app version and no ids. */
+const FIRST_FORMAT = 1;
+/** The cluster version with which every cluster of replicas begins. */
+export const FIRST_CLUSTER_VERSION = 5;
 
+/** A stored checkpoint may lack the optional fields. */
 interface Checkpoint {
   readonly meta: SnapshotMeta;
   /** Key and value of each row, in base64. */
   readonly rows: readonly [string, string][];
   readonly appVersion?: number;
   readonly ids?: SavedIds;
-  // A release that does not know the following fields may drop them.
   readonly comparison?: SavedComparison;
   readonly firstVersion?: number;
   readonly chosenIds?: SavedIds | undefined;
@@ -54,7 +54,7 @@ export class CheckpointTables implements ClusterTables {
   readonly #rows: Map<string, string>;
 
   constructor(checkpoint: Uint8Array | null, codeVersion = 0) {
-    const format = checkpoint?.[0] === FORMAT ? FORMAT : FORMAT_SINCE_VERSION_6;
+    const format = checkpoint?.[0] === FIRST_FORMAT ? FIRST_FORMAT : FORMAT;
     const saved = checkpoint ? (readVersioned(checkpoint, format, 'the checkpoint') as Checkpoint) : EMPTY;
     const { meta, rows } = saved;
     this.comparison = new Comparison(saved.comparison);
@@ -65,14 +65,9 @@ export class CheckpointTables implements ClusterTables {
     this.usedCommands = new Set(saved.usedCommands);
     this.loadedAt = meta;
     this.#rows = new Map(rows);
-    this.ladder.raiseVersion(CLUSTER_VERSION);
+    this.ladder.raiseVersion(FIRST_CLUSTER_VERSION);
     for (const [key, value] of rows)
       this.#load({ key: Buffer.from(key, 'base64'), value: Buffer.from(value, 'base64') });
-  }
-
-  /** The cluster reaches version 6 with the first entry that needs it, so other apps can always be downgraded. */
-  get hasVersion6(): boolean {
-    return this.appVersion > 0 || !this.ids.isEmpty;
   }
 
   get requiredCode(): AppCode {
@@ -97,13 +92,13 @@ export class CheckpointTables implements ClusterTables {
       else this.#rows.delete(base64(write.key));
     }
     const saved: Checkpoint = { meta, rows: [...this.#rows], comparison: this.comparison.save(), ...this.#saveApp() };
-    return withVersion(this.hasVersion6 ? FORMAT_SINCE_VERSION_6 : FORMAT, saved);
+    return withVersion(FORMAT, saved);
   }
 
   /** Keeps what belongs to the app, and nothing about machines or the policy. */
   forNewCluster(): CheckpointTables {
     const saved: Checkpoint = { ...EMPTY, ...this.#saveApp() };
-    return new CheckpointTables(withVersion(FORMAT_SINCE_VERSION_6, saved));
+    return new CheckpointTables(withVersion(FORMAT, saved));
   }
 
   #saveApp(): Omit<Checkpoint, 'meta' | 'rows'> {

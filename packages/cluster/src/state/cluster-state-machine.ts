@@ -141,10 +141,6 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     return this.#tables;
   }
 
-  get hasVersion6(): boolean {
-    return this.#tables.hasVersion6;
-  }
-
   get comparison(): Comparison {
     return this.#tables.comparison;
   }
@@ -281,7 +277,7 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     if (version > appVersion) this.#enterVersion(version);
     this.typed?.reshape(allHaveShape(members, shape) ? request : { ...request, removed: [] }, index, shapeVersion);
     this.changedIndex = index;
-    // An earlier release can open the directory again once this entry is saved.
+    // Otherwise a later deploy would replay the entry with its own `migrate`.
     this.saves.hasten();
     this.emit('replaced');
   }
@@ -323,7 +319,7 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     this.comparison.retain(this.#comparedIds);
   }
 
-  /** A member of an earlier release reports no digest. */
+  /** A member whose record has no app has not started, or its stored record is from a release without digests. */
   get #comparedIds(): number[] {
     return this.members.list().flatMap(({ id, protocol }) => (protocol?.app ? id : []));
   }

@@ -9,7 +9,7 @@ export interface Digest {
   readonly isExact: boolean;
   /** Names the code that computed it. Other code may describe an equal state differently. */
   readonly basis: string;
-  /** Since cluster version 8, for a typed state: a basis that leaves the code out, and the option `version` of that code. */
+  /** For a typed state: a basis that leaves the code out, and the option `version` of that code. */
   readonly anyCode?: { readonly basis: string; readonly version: number };
 }
 

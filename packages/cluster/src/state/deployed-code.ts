@@ -18,16 +18,6 @@ export function reshapedMembers(members: Members, voters: readonly number[]): Me
   return members.filter(({ id, protocol }) => protocol !== null || voters.includes(id));
 }
 
-/** Its release of this package cannot apply a `RESHAPE` entry. */
-export function lacksVersion7({ protocol }: MemberRecord): boolean {
-  return protocol !== null && protocol.app?.shape === undefined;
-}
-
-/** Its release of this package compares only members with the same version and the same fields. */
-export function lacksVersion8({ protocol }: MemberRecord): boolean {
-  return protocol !== null && protocol.app?.fields === undefined;
-}
-
 /** The top-level fields in which correct members may differ: the log has not added them, or no member's code has them. */
 export function unsettledFields(members: Members): string[] {
   const all = members.flatMap(({ protocol }) => protocol?.app?.fields ?? []);

@@ -4,11 +4,11 @@ import { tableCommands } from '../tables/table-commands.js';
 import type { ComparisonStep } from './comparison.js';
 
 export const USER_COMMAND = 0;
-/** Since cluster version 6: `length of the header u16 | header, JSON | command`. */
+/** `length of the header u16 | header, JSON | command`. */
 export const IDENTIFIED_COMMAND = 128;
-/** Since cluster version 6: the new version of the app, in decimal. */
+/** The new version of the app, in decimal. */
 export const RAISE_VERSION = 129;
-/** Since cluster version 7: a `Reshape` of a typed state, as a structured clone. */
+/** A `Reshape` of a typed state, as a structured clone. */
 export const RESHAPE = 130;
 
 export const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
@@ -50,10 +50,7 @@ export function decodeIdentified(request: Buffer): { readonly header: CommandHea
   return { header: JSON.parse(request.toString('utf8', LENGTH_BYTES, end)), data: request.subarray(end) };
 }
 
-/**
- * Earlier releases read this as the end of a drain of no member, which changes nothing. So members are compared at every
- * cluster version, and that rules out no downgrade.
- */
+/** The step is a field in the end of a drain of no member, since stored logs and the last release have it there. */
 export function encodeComparison(step: ComparisonStep | 'next-part'): Uint8Array {
   const { kind, codec } = tableCommands.setDrain;
   const request = { id: 0, draining: false, ...(step === 'next-part' ? { nextPart: true } : { comparison: step }) };

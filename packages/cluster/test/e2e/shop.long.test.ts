@@ -1,12 +1,10 @@
-// A typed app on real processes: beside earlier releases of this package, and with a large state.
+// A typed app on real processes: beside the last release of this package, and with a large state.
 import { setTimeout } from 'node:timers/promises';
-import { lacksReleases, RELEASES, releasedPackage, sized, waitUntil } from '@understudy/testbed';
+import { LAST_RELEASE, lacksReleases, releasedPackage, sized, waitUntil } from '@understudy/testbed';
 import { expect, it } from 'vitest';
-import type { Explanation } from '../../src/index.js';
 import { type Environment, Fleet, type FleetMachine, installApps, statusOf, TIMEOUT_MS } from './fleet.js';
 import { call } from './job-queue.js';
 
-const releaseAt = (hash: string) => RELEASES.find(({ commit }) => commit === hash)!;
 /** Members are compared every two seconds. */
 const OPTIONS = JSON.stringify({ heartbeatIntervalMs: 20, electionTimeoutMs: 2000 });
 const RECORDS = Number(process.env['SOAK_RECORDS'] ?? 100_000);
@@ -17,9 +15,9 @@ const propose = ({ port }: FleetMachine, name: string, input?: unknown, id?: str
 
 const LONG = { timeout: TIMEOUT_MS, skip: lacksReleases() };
 
-/** Three members of the release. `deploy` restarts machines with other code, and expects each sale at this price. */
-async function startShop(commit: string) {
-  const LIBRARY = await releasedPackage(releaseAt(commit), 'cluster');
+/** Three members of the last release. `deploy` restarts machines with other code, and expects each sale at this price. */
+async function startShop() {
+  const LIBRARY = await releasedPackage(LAST_RELEASE, 'cluster');
   const fleet = new Fleet(await installApps(), 'shop-app.js', { LIBRARY, OPTIONS });
   const { voter, leader: last } = await fleet.bootstrap();
   const others = voter.filter((machine) => machine !== last);
@@ -41,42 +39,30 @@ async function startShop(commit: string) {
       for (const { process } of voter) expect(process.output).not.toContain('states-differ');
     }
   }
-  const plan = async () => (await call<Explanation>(last.port, 'GET /plan')).plan.join();
   const convertToCents = (): void => {
     revenue *= 100;
   };
-  return { LIBRARY, voter, last, others, deploy, plan, convertToCents };
+  return { LIBRARY, voter, last, others, deploy, convertToCents };
 }
 
 it(
-  'members stay equal through an upgrade from a release without migrate, a migration and a downgrade',
+  'members of the last release and of this code migrate together, and are compared with each other',
   LONG,
   async () => {
-    const { LIBRARY, voter, last, others, deploy, plan, convertToCents } = await startShop('8ff52d69');
-    await deploy(others, {}, 40);
+    const { LIBRARY, voter, last, others, deploy, convertToCents } = await startShop();
     await deploy(others, { VERSION: '2' }, 40);
-    await deploy([last], { VERSION: '2', LIBRARY }, 40);
-    expect(await plan()).toContain('on an earlier release');
     convertToCents();
+    await deploy([last], { VERSION: '2', LIBRARY }, 42);
     await deploy([last], { VERSION: '2' }, 42);
-    await deploy(voter, { VERSION: '2', LIBRARY }, 42);
+    await deploy(others, { VERSION: '2', LIBRARY }, 42);
+    await propose(last, 'gamble', 0);
+    for (const machine of voter)
+      await waitUntil(
+        'the difference is reported',
+        async () => (await statusOf(machine)).difference?.members.length === 3,
+      );
   },
 );
-
-it('members of 0.1.0 and of this code migrate together, and are compared with each other', LONG, async () => {
-  const { LIBRARY, voter, last, others, deploy, convertToCents } = await startShop('de063485');
-  await deploy(others, { VERSION: '2' }, 40);
-  convertToCents();
-  await deploy([last], { VERSION: '2', LIBRARY }, 42);
-  await deploy([last], { VERSION: '2' }, 42);
-  await deploy(others, { VERSION: '2', LIBRARY }, 42);
-  await propose(last, 'gamble', 0);
-  for (const machine of voter)
-    await waitUntil(
-      'the difference is reported',
-      async () => (await statusOf(machine)).difference?.members.length === 3,
-    );
-});
 
 it('a large state causes no election, and one random number in it is reported', {
   timeout: TIMEOUT_MS + LOAD_MS,

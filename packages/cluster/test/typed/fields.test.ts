@@ -116,7 +116,6 @@ it('a value that no entry has confirmed follows the build, and is not compared',
   expect([corrected.data, start({}, canary.serialize()).data]).toEqual([{ fee: 3 }, {}]);
   expect(corrected.unloggedFields).toEqual(['fee']);
   expect(corrected.beginDigest(['fee']).addPart()).toBe(start({}).beginDigest(['fee']).addPart());
-  expect(corrected.beginDigestOfShape().addPart()).toBe(canary.beginDigestOfShape().addPart());
 });
 
 it('a new field that a command has changed is compared, unless the migration uses it', () => {

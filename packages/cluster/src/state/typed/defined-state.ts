@@ -163,12 +163,6 @@ export class DefinedState<Data extends object = object> implements MemoryState {
     return new PartialDigest(this.#without(leftOut), JSON.stringify(leftOut));
   }
 
-  /** The digest of cluster version 7, which is comparable only among members with the same fields. */
-  beginDigestOfShape(): PartialDigest {
-    const unsettled = [...this.fields.provisional, ...this.fields.dropped].sort();
-    return new PartialDigest(this.#without(unsettled), JSON.stringify([this.shape, unsettled]));
-  }
-
   #without(fields: readonly string[]): Data {
     const rest = fields.length === 0 ? this.data : { ...this.data };
     for (const field of fields) Reflect.deleteProperty(rest, field);
