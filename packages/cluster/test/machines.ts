@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '@understudy/testbed';
 import { expect, onTestFinished } from 'vitest';
-import { type LoggedCommand, type Replica, type ReplicaOptions, type Role, startReplica } from '../src/index.js';
+import { type LoggedCommand, type ReplicaOptions, type Role, type RunningReplica, startReplica } from '../src/index.js';
 
 export const SECRET = 'a secret of the tests';
 export const PATIENCE = { timeout: 45_000 };
@@ -26,7 +26,7 @@ export class Words {
 }
 
 export class Machine {
-  replica!: Replica<Words>;
+  replica!: RunningReplica<Words>;
   readonly url: string;
   readonly directory: string;
   readonly log: string[] = [];

@@ -1,3 +1,4 @@
+import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
 import { expect, it, vi } from 'vitest';
 import { PublishLoop } from '../src/member/publish-loop.js';
 import type { MemberRecord } from '../src/records/member-record.js';
@@ -5,13 +6,14 @@ import { outcomeAfter } from './fake-clock.js';
 import { recordOf, scriptedMember } from './scripted-member.js';
 
 const life = { bootCount: 2, lifeId: 20 };
+const protocol = { min: PROTOCOL_MIN, max: PROTOCOL_MAX, versions: { min: 2, max: 5, sinceMs: 0 } };
 
 async function publishOver(known: Partial<MemberRecord>) {
   const { member, state } = await scriptedMember();
-  state.members.put(recordOf(1, { life, zone: 'west', ...known }));
+  state.members.put(recordOf(1, { life, zone: 'west', protocol, ...known }));
   vi.spyOn(member, 'changeTable').mockRejectedValueOnce(new Error('the leader has changed'));
   const onOtherDirectory = vi.fn();
-  const { joined } = new PublishLoop(member, { id: 'd1', life }, member.logger, onOtherDirectory);
+  const { joined } = new PublishLoop(member, { id: 'd1', life, version: 2 }, member.logger, onOtherDirectory);
   expect(await outcomeAfter(500, joined)).toBe('pending');
   const hasJoined = (await outcomeAfter(1000, joined)) !== 'pending';
   return { hasJoined, record: state.members.get(1), refusals: onOtherDirectory.mock.calls.length };
@@ -26,7 +28,7 @@ it.each([
 ])('a member whose record has %o joins only when it has corrected that', async (known) => {
   expect(await publishOver(known)).toEqual({
     hasJoined: true,
-    record: recordOf(1, { life, zone: 'west' }),
+    record: recordOf(1, { life, zone: 'west', protocol }),
     refusals: 0,
   });
 });

@@ -111,10 +111,10 @@ export async function scriptedMember({ voters = 3, learners = [], policy = {}, .
     config: {
       ...{ name: 'n1', zone: '', dataDir: '/data', advertiseClientUrls: [], strictReconfigCheck: true },
       ...{ heartbeatIntervalMs: 100, electionTimeoutMs: 1000, snapshotCount: 1000, catchUpEntries: 500 },
-      policySettings: policy,
+      ...{ policySettings: policy, clusterVersionDelayMs: 3_600_000, maxClusterVersion: 5 },
     },
     header: () => ({ clusterId: 12, memberId: 1, raftTerm: node.term, revision: 0 }),
-    protocolRange: () => PROTOCOL,
+    publishedCode: () => ({}),
     changeTable: async (name, request) => {
       const { kind, codec }: TableCommand = tableCommands[name];
       return state.apply({ term: node.term, data: encodeEntry(kind, codec.encode(request)) } as never) as TableOutcome;

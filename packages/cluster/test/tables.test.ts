@@ -1,11 +1,11 @@
 import { ConfChangeType, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { expect, it } from 'vitest';
 import { changeOf } from '../src/ladder/planned-change.js';
+import { protocolOf } from '../src/records/cluster-version.js';
 import { formatId } from '../src/records/member-id.js';
 import { isLearner } from '../src/records/member-view.js';
 import { CheckpointTables } from '../src/state/checkpoint.js';
 import { applyChange, refuseChange } from '../src/tables/conf-changes.js';
-import { protocolOf } from '../src/tables/member-state.js';
 import { tableCommands } from '../src/tables/table-commands.js';
 import { PROTOCOL, recordOf } from './scripted-member.js';
 

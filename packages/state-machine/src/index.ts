@@ -11,7 +11,6 @@ export { commands } from './commands/table.js';
 export { type FirstState, type Inheritance, restoreState } from './database/restore-state.js';
 export { StateDirectory } from './database/state-directory.js';
 export type { Corruption, Integrity, IntegrityStatus, RecordSource, RepairPeer } from './integrity/contracts.js';
-export { commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from './records/cluster-version.js';
 export type { EventRecord } from './records/event-record.js';
 export type { TokenGrant } from './records/token-grant.js';
 export { ReplicatedState } from './replicated-state.js';

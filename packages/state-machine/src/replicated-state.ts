@@ -34,7 +34,7 @@ import type { IntegrityHost } from './integrity/context.js';
 import type { Integrity } from './integrity/contracts.js';
 import { type SelfRepairOptions, StateIntegrity } from './integrity/state-integrity.js';
 import { waitingApply } from './integrity/waiting-apply.js';
-import { impliedVersion } from './records/cluster-version.js';
+import { impliedVersion } from './records/implied-version.js';
 import type { TokenGrant } from './records/token-grant.js';
 import { type Finding, findingOf } from './store/finding.js';
 import { closeStore, emptyStoreLog, nextTurn, reclaimSpace } from './store/store-calls.js';

@@ -57,15 +57,15 @@ test('a hello with our own id is refused as wrong-member', async () => {
 });
 
 test('a disjoint protocol range is refused, and the refusal contains the local range', async () => {
-  const { answer } = await refusalOf({ protocolMin: 7, protocolMax: 9 });
-  expect(answer).toMatchObject({ refusal: { reason: 'protocol-range', protocolMin: 1, protocolMax: 6 } });
+  const { answer } = await refusalOf({ protocolMin: 8, protocolMax: 9 });
+  expect(answer).toMatchObject({ refusal: { reason: 'protocol-range', protocolMin: 1, protocolMax: 7 } });
 });
 
 test('the highest common protocol version is chosen', async () => {
   const one = await waiting();
   const raw = await new RawPeer(one).opened();
   raw.send(encodeGreeting('hello', greeting({ protocolMin: 1, protocolMax: 9 })));
-  expect(await raw.answer()).toMatchObject({ kind: 'accept', greeting: { protocolMin: 6, protocolMax: 6, from: 1 } });
+  expect(await raw.answer()).toMatchObject({ kind: 'accept', greeting: { protocolMin: 7, protocolMax: 7, from: 1 } });
 });
 
 test('a member that is not a peer is refused as unknown, even if admit accepts it', async () => {

@@ -122,7 +122,7 @@ export class WalLevel extends StoreLog {
   }
 
   /**
-   * Raises the format of the directory to 3, 4 or 5: from now on, earlier releases refuse to open it, and leave it
+   * Raises the format of the directory to a number from 3 to 6: from now on, earlier releases refuse to open it, and leave it
    * unchanged. Call it once the log or its state machine contains data that they cannot read. Rejects with WalError
    * `invalid-argument`, `closed`, `full`, `io`.
    */

@@ -83,7 +83,7 @@ describe.each(ENGINES)('a raised format, with %s,', (engine) => {
     const directory = await raised();
     const log = await openLog(directory);
     await Promise.all([log.raiseFormat(4), log.raiseFormat(5), log.raiseFormat(3)]);
-    await expect(log.raiseFormat(6)).rejects.toMatchObject({ code: 'invalid-argument' });
+    await expect(log.raiseFormat(7)).rejects.toMatchObject({ code: 'invalid-argument' });
     await close(log);
     expect(await readdir(join(directory, 'identity'))).toEqual(['format-5']);
     expect(await openLog(directory)).toMatchObject({ format: 5, restoredIdentity: null, identity: MEMBER });
@@ -91,7 +91,7 @@ describe.each(ENGINES)('a raised format, with %s,', (engine) => {
 
   test('is refused if a later release has raised it further', async () => {
     const directory = await raised();
-    await rename(join(directory, 'identity', 'format-3'), join(directory, 'identity', 'format-6'));
+    await rename(join(directory, 'identity', 'format-3'), join(directory, 'identity', 'format-7'));
     await expect(openLog(directory)).rejects.toMatchObject({ code: 'newer-format' });
     await expect(inspectLog(directory)).rejects.toMatchObject({ code: 'newer-format' });
   });

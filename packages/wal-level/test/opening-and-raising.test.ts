@@ -80,6 +80,6 @@ describe('raising the format', () => {
 
   test('to an unknown one is refused, and the error names the valid range', async () => {
     const log = await openLog(await temporaryDirectory());
-    await expect(log.raiseFormat(2)).rejects.toThrow('a format is raised to a number from 3 to 5, not to 2');
+    await expect(log.raiseFormat(2)).rejects.toThrow('a format is raised to a number from 3 to 6, not to 2');
   });
 });

@@ -130,7 +130,7 @@ describe('the format', () => {
     await writeFile(join(directory, 'identity', 'format-12'), '');
     await expect(openLog(directory)).rejects.toMatchObject({
       code: 'newer-format',
-      message: `${directory} has format 12, and this release opens up to 5: start a later release`,
+      message: `${directory} has format 12, and this release opens up to 6: start a later release`,
     });
   });
 

@@ -5,7 +5,7 @@
 
 import { formatId, isLearner, randomId } from '@understudy/cluster/internal/tables';
 import { type BackupReportRequest, BackupStatus } from '@understudy/protocol';
-import { commands, versionsOf } from '@understudy/state-machine';
+import { commands } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Member } from '../member/member.js';
 import type { BackupProgress } from './backup-progress.js';
@@ -130,11 +130,8 @@ export class BackupCoordinator {
     if (this.#member.supports(commands.nameBackupOwner)) {
       return this.#candidates(nowMs).length === 0 ? 'no member that has --backup-url answers' : '';
     }
-    const { version, members } = this.#member.state;
-    const need = `backups need cluster version ${commands.nameBackupOwner.since}, and the cluster has ${version}`;
-    const absent = members.list().find((record) => versionsOf(record) === null);
-    if (absent === undefined) return need;
-    return `${need} until the member at ${absent.peerUrls.join(', ')} has started; start it, or run "ctl member remove ${formatId(absent.id)}"`;
+    const { version } = this.#member.state;
+    return `backups need cluster version ${commands.nameBackupOwner.since}, and the cluster has ${version}; "ctl status" says when it is raised`;
   }
 
   /** Backups would otherwise move between two places whenever another member takes over. */

@@ -29,6 +29,7 @@ export const ADVICE: Advice = {
   secret: '--cluster-secret-file',
   list: '--join and --bootstrap-expect',
   untrusted: (registration) => `give all machines one secret, or run "ctl standby approve ${registration}" as root`,
+  maxClusterVersion: (version) => `--max-cluster-version=${version}`,
   resume: '"ctl resume"',
   setSize: '"ctl policy set activeSize=NUMBER"',
 };

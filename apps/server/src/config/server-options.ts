@@ -297,7 +297,7 @@ export interface ServerOptions {
    * not possible. Default: 3600000.
    */
   readonly clusterVersionDelayMs?: number;
-  /** Cap the cluster version at this value while any member has the flag. From 1 to 5. Default: 5. */
+  /** Cap the cluster version at this value while any member has the flag. From 1 to 6. Default: 6. */
   readonly maxClusterVersion?: number;
   /** Maximum request size, up to 10 MiB. From 1024 to 10485760. Default: 1572864. */
   readonly maxRequestBytes?: number;

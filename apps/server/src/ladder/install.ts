@@ -59,8 +59,6 @@ export function startLadder(
   const { member, tasks } = context;
   const ladder = { ...ladderOf(member, automation), listed: callListedMachines(context, registrar) };
   const standbys = tasks.add(openRegistrar(member, registrar));
-  tasks.add(ladder.version);
-  member.state.on('members', () => ladder.version.check());
   member.metrics.include(
     reserveRegistry(member, ladder.executor),
     problemRegistry(() => visibleProblems(member, ladder, registrar)),

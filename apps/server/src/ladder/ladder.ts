@@ -1,4 +1,4 @@
-/** The automation of membership, with what the server adds: inspection, answers to rollouts, and the cluster version. */
+/** The automation of membership, with what the server adds: inspection, and answers to rollouts. */
 
 import type { Automation } from '@understudy/cluster/internal/ladder';
 import type { Call } from '@understudy/rpc-server';
@@ -6,11 +6,9 @@ import type { Member } from '../member/member.js';
 import type { Inspector } from './inspection/inspector.js';
 import type { ListedMachines } from './listed-machines.js';
 import { RolloutAnswers } from './rollout-answers.js';
-import { VersionRaiser } from './version-raiser.js';
 
 export interface Ladder extends Automation<Call, Inspector> {
   readonly rollout: RolloutAnswers;
-  readonly version: VersionRaiser;
   /** Missing without `--cluster-dir`. */
   readonly listed?: ListedMachines | undefined;
 }
@@ -19,6 +17,5 @@ export function ladderOf(member: Member, automation: Automation<Call, Inspector>
   return {
     ...automation,
     rollout: new RolloutAnswers(member, automation.policy, automation.executor),
-    version: new VersionRaiser(member),
   };
 }

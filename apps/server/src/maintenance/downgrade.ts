@@ -11,7 +11,7 @@ import {
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
-import { clusterVersion } from '../member/cluster-version.js';
+import { clusterVersion } from '../member/api-version.js';
 import type { Member } from '../member/member.js';
 
 /** As in etcd, the patch number may be left out, and does not count. */

@@ -5,10 +5,10 @@
 import type { KeptData } from '@understudy/cluster/internal/directory';
 import { ClusterError, type LocalMember, type TimeLimit } from '@understudy/cluster/internal/machine';
 import {
+  commonVersion,
   hasLeft,
   isLearner,
-  type MemberRecord,
-  type ProtocolRange,
+  type PublishedCode,
   type TableCommandName,
   type TableOutcome,
   type TableRequest,
@@ -24,7 +24,6 @@ import {
   bytesNeeded,
   type Command,
   commands,
-  commonVersion,
   encodeEntry,
   type Refusal,
   type ReplicatedState,
@@ -35,7 +34,7 @@ import type { Config } from '../config/config.js';
 import type { Logger } from '../telemetry/logger.js';
 import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
-import { publishedProtocol } from './cluster-version.js';
+import { ETCD_API_VERSION, SERVER_VERSION } from '../version.js';
 import { fromRaft } from './errors.js';
 import type { Findings } from './findings.js';
 import { LogReplay } from './log-replay.js';
@@ -229,11 +228,8 @@ export class Member implements LocalMember {
     return this.propose(commands[name] as Command<object, TableOutcome>, request, limit);
   }
 
-  protocolRange(known: MemberRecord, directoryVersion = 2): ProtocolRange {
-    return publishedProtocol(known, this.state.members.list(), {
-      min: directoryVersion,
-      max: this.config.maxClusterVersion,
-    });
+  publishedCode(): PublishedCode {
+    return { api: ETCD_API_VERSION, release: SERVER_VERSION };
   }
 
   convertError(error: unknown): RpcError {

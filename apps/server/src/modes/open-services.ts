@@ -32,7 +32,6 @@ import { DETECTORS } from '../member/health/detectors.js';
 import { DiskHeadroom } from '../member/health/disk-headroom.js';
 import { Member } from '../member/member.js';
 import { type OpenMember, peerBackend } from '../member/open/open-member.js';
-import { followClusterVersion } from '../member/tasks/directory-format.js';
 import { warnOfLimits } from '../member/tasks/limit-warnings.js';
 import { publishMemoryLimit } from '../member/tasks/memory-notice.js';
 import type { PeerPort } from '../peers/peer-port.js';
@@ -86,7 +85,6 @@ export function openServices(
   const forwarder = new LearnerForwarding(member, { ...deps, ...opened });
   publishMemoryLimit(member, tasks);
   warnOfLimits(member, tasks, deps.environment);
-  tasks.add({ stop: followClusterVersion(member, opened) });
   state.on('installed', () => logger.info({ index: state.durable.index }, 'installed a snapshot from a peer'));
   opened.setPeerCallHandler((body) => leaderCalls.answer(body));
   const onStandby: typeof standbys.onUpgrade = (request, socket, head) => {

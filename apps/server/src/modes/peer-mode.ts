@@ -51,7 +51,7 @@ export class PeerMode extends MemberMode<OpenMember, Inspector> {
         opened.disk.writable = writable;
       },
     };
-    super(start, { ...automationDeps(parts), local: member, storage, replicaSet: deps.replicaSet });
+    super(start, { ...automationDeps(parts), local: member, firstVersion: 1, storage, replicaSet: deps.replicaSet });
     this.#deps = deps;
     this.#config = config;
     this.#leaderCalls = parts.leaderCalls;

@@ -1,7 +1,7 @@
 /** What /livez, /readyz, /health, gRPC health, /version and /metrics say of a member. */
 
 import { type ProbeSource, toRpcError } from '@understudy/rpc-server';
-import { clusterVersion } from '../member/cluster-version.js';
+import { clusterVersion } from '../member/api-version.js';
 import { DETECTORS } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
 import { refreshStateSizes } from '../member/state-sizes.js';

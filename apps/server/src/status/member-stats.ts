@@ -2,7 +2,7 @@
 import { formatId, isLearner } from '@understudy/cluster/internal/tables';
 import type { Config } from '../config/config.js';
 import { nameOfAlarm } from '../maintenance/alarm-text.js';
-import { clusterVersion } from '../member/cluster-version.js';
+import { clusterVersion } from '../member/api-version.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import { stateSizes } from '../member/state-sizes.js';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';

@@ -1,7 +1,7 @@
 /** Upgrades from each released commit, built from git, and the ways back. It prints what was found after each step. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { NEWEST_CLUSTER_VERSION as NEWEST } from '@understudy/state-machine';
+import { NEWEST_CLUSTER_VERSION as NEWEST } from '@understudy/cluster/internal/tables';
 import {
   lacksReleases,
   RELEASES,

@@ -1,13 +1,19 @@
 /** Ids, records, and the replicated tables that a host stores beside its own data. */
 
+export {
+  commonVersion,
+  DEFAULT_VERSION_DELAY_MS,
+  NEWEST_CLUSTER_VERSION,
+  type PublishedCode,
+  protocolOf,
+  versionsOf,
+} from '../records/cluster-version.js';
 export { encodeConfChangeContext } from '../records/conf-change-context.js';
 export type { RaiseVersion, SetDrain, SetLeave, SetPolicy, SetSilences } from '../records/ladder-requests.js';
 export { bootstrapClusterId, bootstrapMemberId, formatId, parseId, randomId } from '../records/member-id.js';
 export {
   type MemberRecord,
-  type MemberVersions,
   newMemberRecord,
-  type ProtocolRange,
 } from '../records/member-record.js';
 export { type ClusterReport, isLearner, type MemberView } from '../records/member-view.js';
 export type {
@@ -26,7 +32,7 @@ export {
 } from '../tables/automation-table.js';
 export { applyChange, refuseChange, TABLE_KEYS, tableOf } from '../tables/conf-changes.js';
 export { hasLeft } from '../tables/has-left.js';
-export { clusterReport, protocolOf } from '../tables/member-state.js';
+export { clusterReport } from '../tables/member-state.js';
 export { MemberTable } from '../tables/member-table.js';
 export type { StandbyOutcome } from '../tables/standby-table.js';
 export { StandbyTable } from '../tables/standby-table.js';

@@ -10,6 +10,7 @@ import { type ExecutorDeps, LadderExecutor, type MachineInspector } from './exec
 import { MemberCommands } from './member-commands.js';
 import { PolicyChanges } from './policy-changes.js';
 import { type SlowFinding, SlowLeader } from './slow-leader.js';
+import { VersionRaiser } from './version-raiser.js';
 
 export interface Automation<Call extends TimeLimit = TimeLimit, Inspector extends MachineInspector = MachineInspector> {
   readonly policy: CurrentPolicy;
@@ -17,9 +18,10 @@ export interface Automation<Call extends TimeLimit = TimeLimit, Inspector extend
   readonly executor: LadderExecutor<Inspector>;
   readonly commands: MemberCommands<Call>;
   readonly departures: Departures<Call>;
+  readonly version: VersionRaiser;
 }
 
-/** The caller stops `executor` and `departures`. */
+/** The caller stops `executor`, `departures` and `version`. */
 export function startAutomation<Inspector extends MachineInspector>(
   deps: ExecutorDeps<Inspector>,
 ): Automation<TimeLimit, Inspector> {
@@ -33,6 +35,7 @@ export function startAutomation<Inspector extends MachineInspector>(
     executor,
     commands: new MemberCommands({ member, policy, executor, queue }),
     departures: new Departures(member, policy, executor),
+    version: new VersionRaiser(member),
   };
 }
 

@@ -8,6 +8,7 @@ import { type Automation, startAutomation } from '../ladder/automation.js';
 import { CurrentPolicy } from '../ladder/current-policy.js';
 import type { ExecutorDeps, MachineInspector } from '../ladder/executor.js';
 import { followOwnMark } from '../ladder/leave-mark.js';
+import { followClusterVersion } from '../member/directory-format.js';
 import { stallLimitMs } from '../member/health/faults.js';
 import { OwnHealth, type WatchedStorage } from '../member/health/own-health.js';
 import type { IdentityStatus } from '../member/identity/conflict-reports.js';
@@ -44,6 +45,8 @@ export interface MemberStart<Member> extends Pick<WatchedStorage, 'logProgress'>
 /** What the tasks need of the host. */
 interface TaskDeps<Inspector> extends Pick<ExecutorDeps<Inspector>, 'metrics' | 'replicaSet'> {
   readonly local: LocalMember;
+  /** The cluster version of the host's first release, which needs no mark in the directory. */
+  readonly firstVersion: number;
   readonly storage: Pick<WatchedStorage, 'state' | 'isFull' | 'onWritable'>;
   readonly newInspector?: (onNews: () => void, registrar: Registrar) => Inspector;
 }
@@ -107,6 +110,7 @@ export abstract class MemberMode<
     });
     tasks.add(this.automation.executor);
     tasks.add(this.automation.departures);
+    tasks.add(this.automation.version);
     this.#isAskedToLeave = followOwnMark(member.state, member.id, member.life.bootCount);
     this.#identityCheck = new RunningCheck(
       {
@@ -159,10 +163,11 @@ export abstract class MemberMode<
   /** Begins to serve, unless the cluster rejects this member. To be called once, when the services are attached. */
   async open(): Promise<void> {
     const { machine, tasks, rejections, logProgress } = this.#start;
-    const { local, storage } = this.#deps;
+    const { local, storage, firstVersion } = this.#deps;
     const { id, life, node, state, log } = this.member;
     tasks.add(new OwnHealth(local, { ...storage, disk: machine.disk, log, logProgress }));
     void tasks.add(publishMember(local, this.member, rejections.report)).joined.then(this.#joined.resolve);
+    tasks.add(followClusterVersion(local, this.member, firstVersion));
     machine.surveys.add(this.#identityCheck);
     node.on('fatal', (error) => void this.#fail(error));
     state.on('failure', (error) => void this.#fail(error));

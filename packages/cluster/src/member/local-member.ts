@@ -6,7 +6,7 @@
 import type { EventEmitter } from 'node:events';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';
 import type { RaftNode, RaftNodeEvents } from '@understudy/raft-node';
-import type { MemberRecord, ProtocolRange } from '../records/member-record.js';
+import type { PublishedCode } from '../records/cluster-version.js';
 import type { MessageHeader } from '../records/standby-messages.js';
 import type { Advice } from '../runtime/advice.js';
 import type { Logger } from '../runtime/logger.js';
@@ -24,6 +24,10 @@ export interface MemberSettings extends Required<Pick<PolicyBasis, 'snapshotCoun
   readonly policySettings: PolicySettings;
   /** Refuses an operator's change that would endanger the quorum. */
   readonly strictReconfigCheck: boolean;
+  /** How long all members must run a new release before the cluster version is raised. */
+  readonly clusterVersionDelayMs: number;
+  /** The cluster version is not raised beyond this. */
+  readonly maxClusterVersion: number;
 }
 
 /** The time limit of an operator's command; undefined for the default. */
@@ -48,8 +52,8 @@ export interface LocalMember {
   /** Whether a machine must authenticate before it gets any data. */
   readonly requiresAuthentication: boolean;
   header(): MessageHeader;
-  /** The versions to publish in this member's record. `directoryVersion` is the format of its data directory. */
-  protocolRange(known: MemberRecord, directoryVersion: number | undefined): ProtocolRange;
+  /** What this member's record says about the host's code. */
+  publishedCode(): PublishedCode;
   /** Replicates a command, and resolves when it is applied here. */
   changeTable<Name extends TableCommandName>(
     name: Name,

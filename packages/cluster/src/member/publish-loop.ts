@@ -6,7 +6,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { deferred } from '@understudy/waiting';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
-import type { Incarnation, MemberRecord } from '../records/member-record.js';
+import { publishedProtocol } from '../records/cluster-version.js';
+import type { Incarnation, MemberRecord, ProtocolRange } from '../records/member-record.js';
 import type { Logger } from '../runtime/logger.js';
 import { repeat } from '../runtime/repeat.js';
 import type { LocalMember } from './local-member.js';
@@ -17,8 +18,8 @@ const RETRY_MS = 1000;
 export interface PublishedDirectory {
   readonly id: string;
   readonly life: Incarnation;
-  /** The version of the oldest release that opens the directory; default 2. */
-  readonly version?: number;
+  /** The version of the oldest release that opens the directory. */
+  readonly version: number;
 }
 
 export class PublishLoop {
@@ -67,9 +68,15 @@ export class PublishLoop {
       // The record of a later incarnation is never replaced by an earlier one.
       (known.life?.bootCount ?? 0) >= this.#directory.life.bootCount &&
       known.zone === this.#zone(known) &&
-      isDeepStrictEqual(known.protocol, this.#member.protocolRange(known, this.#directory.version)) &&
+      isDeepStrictEqual(known.protocol, this.#protocol(known)) &&
       known.clientUrls.join() === config.advertiseClientUrls.join()
     );
+  }
+
+  #protocol(known: MemberRecord): ProtocolRange {
+    const { state, config } = this.#member;
+    const limits = { min: this.#directory.version, max: config.maxClusterVersion };
+    return publishedProtocol(known, state.members.list(), this.#member.publishedCode(), limits);
   }
 
   /** If none is configured, the zone that was set when the member was added stays. */
@@ -87,7 +94,7 @@ export class PublishLoop {
       directoryId: this.#directory.id,
       life: this.#directory.life,
       zone: this.#zone(known),
-      protocol: this.#member.protocolRange(known, this.#directory.version),
+      protocol: this.#protocol(known),
     };
     const outcome = await this.#member.changeTable('publishMember', record);
     if (outcome.ok) {

@@ -24,7 +24,7 @@ export interface ProtocolRange {
   readonly release?: string;
   /** Absent before version 3. It is in this field because earlier releases store the field whole. */
   readonly versions?: MemberVersions;
-  /** The app that a replica runs. A replica that publishes this takes part in cluster version 6. */
+  /** The app that a replica runs. */
   readonly app?: PublishedApp;
 }
 
@@ -34,12 +34,9 @@ interface PublishedApp {
   /** The version of the code, if only a `RESHAPE` entry may raise it. */
   readonly reshapesTo?: number;
   readonly commands?: readonly string[];
-  /** The hash of a typed state's fields. A replica that publishes this takes part in cluster version 7. */
+  /** The hash of a typed state's fields. */
   readonly shape?: string;
-  /**
-   * The top-level fields of a typed state that the log has not added yet, and those that this code does not have. A
-   * replica that publishes this takes part in cluster version 8.
-   */
+  /** The top-level fields of a typed state that the log has not added yet, and those that this code does not have. */
   readonly fields?: { readonly unlogged: readonly string[]; readonly dropped: readonly string[] };
   /** The paths of the new fields that this member's records seem to lack, for a warning. */
   readonly lacks?: string;

@@ -19,7 +19,7 @@ import type { Versions } from './versions.js';
 export type LeaderRequest =
   | { readonly kind: 'list' | 'explain' }
   | { readonly kind: 'add-learner' | 'promote' | 'remove'; readonly url: string }
-  /** `set-spares` has `spareLearners`. A leader of an earlier release refuses that kind, and names its release as the cause. */
+  /** 0.2.0 sends `set-spares` if the settings have `spareLearners`. */
   | { readonly kind: 'set-policy' | 'set-spares'; readonly settings: ReplicaPolicy }
   | { readonly kind: 'rollout'; readonly question: RolloutQuestion }
   | { readonly kind: 'leave'; readonly id: number; readonly withinMs: number };
@@ -56,7 +56,6 @@ export async function answerAsLeader(leader: Leader, request: LeaderRequest, lim
     case 'set-policy': {
       const { activeSizeBy: _by, ...present } = policy.settings;
       checkedPolicy({ ...present, ...request.settings }, member.config);
-      if (request.settings.spareLearners) refuseEarlierRelease(member);
       const change = await changes.setValues(request.settings, limit);
       if (!change.ok) throw invalidArgument('policy', change.text);
       return undefined;
@@ -66,13 +65,6 @@ export async function answerAsLeader(leader: Leader, request: LeaderRequest, lim
     default:
       throw new ClusterError('refused', 'the leader runs an earlier release, which does not know this request');
   }
-}
-
-/** As the leader, such a member would remove the spare learners. */
-function refuseEarlierRelease({ state }: LocalMember): void {
-  const older = state.members.list().find(({ protocol }) => protocol !== null && protocol.app === undefined);
-  if (older === undefined) return;
-  throw new ClusterError('refused', `spareLearners needs all members upgraded: ${older.name} runs an earlier release`);
 }
 
 function idAt({ state }: LocalMember, url: string): number {
@@ -118,7 +110,10 @@ function whyNoVoterMayStop(
   return check.ok ? null : check.text;
 }
 
-function explain({ automation: { executor, policy }, checks, versions }: Leader, view: ClusterView): Explanation {
+function explain(
+  { automation: { executor, policy, version }, checks, versions }: Leader,
+  view: ClusterView,
+): Explanation {
   const difference = checks.difference();
   return {
     failureTolerance: failureTolerance(view),
@@ -128,6 +123,7 @@ function explain({ automation: { executor, policy }, checks, versions }: Leader,
       ...checks.warnings(),
       ...checks.rounds.explain(),
       ...versions.explain(),
+      ...version.explain(),
     ],
     decisions: executor.decisions
       .list()

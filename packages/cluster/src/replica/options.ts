@@ -12,8 +12,10 @@ import type { MemberSettings } from '../member/local-member.js';
 import type { Dial, DialTls } from '../net/dial.js';
 import { canonicalUrl, hostOf, isWildcard } from '../net/urls.js';
 import { MAX_LISTED_SECRETS } from '../peers/secret-proof.js';
+import { DEFAULT_VERSION_DELAY_MS, NEWEST_CLUSTER_VERSION } from '../records/cluster-version.js';
 import { invalidArgument } from '../runtime/errors.js';
 import type { Logger } from '../runtime/logger.js';
+import { FIRST_CLUSTER_VERSION } from '../state/checkpoint.js';
 import type { ReplicaState, StateFactory } from '../state/contracts.js';
 import { commandNames } from '../state/typed/define-state.js';
 import type { ReplicaPolicy } from './replica.js';
@@ -72,6 +74,13 @@ export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
   readonly electionTimeoutMs?: number;
   /** The log is compacted after this many entries, and keeps half as many. Default 10,000. */
   readonly snapshotEntries?: number;
+  /**
+   * How long all members must run a new release of this package before the leader raises the cluster version. After that,
+   * the package cannot be downgraded. Default: an hour.
+   */
+  readonly clusterVersionDelayMs?: number;
+  /** Holds the cluster version at this value while any member has the option. Default: the highest of this release. */
+  readonly maxClusterVersion?: number;
   /** Default: warnings and errors go to standard error. */
   readonly logger?: ReplicaLogger;
 }
@@ -149,6 +158,8 @@ export function resolveOptions<State extends ReplicaState>(
     heartbeatIntervalMs = 100,
     electionTimeoutMs = 10 * heartbeatIntervalMs,
     snapshotEntries = 10_000,
+    clusterVersionDelayMs = DEFAULT_VERSION_DELAY_MS,
+    maxClusterVersion = NEWEST_CLUSTER_VERSION,
     logger,
     ...others
   } = options;
@@ -181,6 +192,13 @@ export function resolveOptions<State extends ReplicaState>(
     dial: { tls: checkedTls(tls, url), connect: network.connect },
     heartbeatIntervalMs: checkedInteger('heartbeatIntervalMs', heartbeatIntervalMs, 1),
     electionTimeoutMs: checkedInteger('electionTimeoutMs', electionTimeoutMs, 5 * heartbeatIntervalMs),
+    clusterVersionDelayMs: checkedInteger('clusterVersionDelayMs', clusterVersionDelayMs, 0),
+    maxClusterVersion: checkedInteger(
+      'maxClusterVersion',
+      maxClusterVersion,
+      FIRST_CLUSTER_VERSION,
+      NEWEST_CLUSTER_VERSION,
+    ),
     logger: checkedLogger(logger ?? defaultLogger(label)),
     advertiseClientUrls: [],
     strictReconfigCheck: true,
@@ -212,9 +230,9 @@ export function checkedUrl(name: string, text: string): string {
   return canonicalUrl(url);
 }
 
-export function checkedInteger(name: string, value: number, min: number): number {
-  if (Number.isInteger(value) && value >= min && value <= MAX_INTEGER) return value;
-  throw invalidArgument(name, `must be an integer from ${min} to ${MAX_INTEGER}, not ${String(value)}`);
+export function checkedInteger(name: string, value: number, min: number, max = MAX_INTEGER): number {
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  throw invalidArgument(name, `must be an integer from ${min} to ${max}, not ${String(value)}`);
 }
 
 export function checkedPolicy(policy: ReplicaPolicy, basis: PolicyBasis): ReplicaPolicy {

@@ -2,7 +2,6 @@
 
 import { type ClusterView, describeFault } from '@understudy/membership';
 import type { RaftNode } from '@understudy/raft-node';
-import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
 import { withTimeout } from '@understudy/waiting';
 import { CALLS_PATH, type RemoteCall, type ServedChannel, serveCalls } from '../channel/call-channel.js';
 import { Channel, type Upgrade } from '../channel/channel.js';
@@ -22,6 +21,7 @@ import type { ProtocolRange } from '../records/member-record.js';
 import type { StandbyInstruction } from '../records/standby-messages.js';
 import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { ClusterError } from '../runtime/errors.js';
+import { FIRST_CLUSTER_VERSION } from '../state/checkpoint.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
 import { encodeEntry } from '../state/entries.js';
@@ -71,7 +71,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
       return { ...versions.ownApp, ...(flaw && { flaw }) };
     });
     const commits = { isWriting: () => state.isCommitting, progress: () => state.durable.index };
-    super(start, { local, storage: { state: commits } });
+    super(start, { local, firstVersion: FIRST_CLUSTER_VERSION, storage: { state: commits } });
     this.#deps = deps;
     this.#config = config;
     this.#local = local;
@@ -170,6 +170,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
       pendingProposals,
       lastSaveMs: state.saves.last?.durationMs ?? null,
       version: state.appVersion,
+      clusterVersion: state.version,
       difference: this.#checks.difference(),
       ...(warnings.length > 0 && { warnings }),
     };
@@ -332,7 +333,7 @@ function localMember(
     secrets: config.secrets,
     requiresAuthentication: true,
     header: () => ({ clusterId, memberId: id, raftTerm: node.term, revision: 0 }),
-    protocolRange: () => ({ min: PROTOCOL_MIN, max: PROTOCOL_MAX, app: app() }),
+    publishedCode: () => ({ app: app() }),
     changeTable: (name, request, limit) => {
       const { kind, codec }: TableCommand = tableCommands[name];
       return node.propose(encodeEntry(kind, codec.encode(request)), limit) as Promise<TableOutcome>;

@@ -103,6 +103,8 @@ export interface DetailedStatus extends ReplicaStatus {
   readonly lastSaveMs: number | null;
   /** The version of the app's rules in force. */
   readonly version: number;
+  /** The version of this package's own formats and messages. Once it has risen, the package cannot be downgraded. */
+  readonly clusterVersion: number;
   readonly difference: StateDifference | null;
   /** Sentences on values that a restart would change, slow saves, and what is not compared. Absent if there are none. */
   readonly warnings?: readonly string[];

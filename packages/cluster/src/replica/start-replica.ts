@@ -54,6 +54,7 @@ const NO_MEMBER: Omit<DetailedStatus, 'waitsFor'> = {
   pendingProposals: 0,
   lastSaveMs: null,
   version: 0,
+  clusterVersion: 0,
   difference: null,
 };
 
@@ -209,11 +210,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
   }
 
   async setPolicy(settings: ReplicaPolicy, options?: CallOptions): Promise<void> {
-    const defined = definedSettings({ ...settings });
-    await this.#calls.ask(
-      { kind: 'spareLearners' in defined ? 'set-spares' : 'set-policy', settings: defined },
-      options,
-    );
+    await this.#calls.ask({ kind: 'set-policy', settings: definedSettings({ ...settings }) }, options);
   }
 
   async leave(options?: CallOptions): Promise<void> {

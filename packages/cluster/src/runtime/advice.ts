@@ -30,6 +30,8 @@ export const DEFAULT_ADVICE = {
   /** The settings from which the initial members follow. */
   list: 'peers and activeSize',
   untrusted: (_registration: string): string => 'give all machines one secret',
+  /** The setting that holds the cluster version back. */
+  maxClusterVersion: (version: number): string => `maxClusterVersion: ${version}`,
   resume: 'setPolicy({ paused: false })',
   setSize: 'setPolicy({ activeSize })',
 };

@@ -19,14 +19,6 @@ export interface MemberState extends ClusterTables, Pick<StateMachine, 'durable'
   emit(event: 'failure', error: Error): unknown;
 }
 
-/** The newest peer protocol of the release that brought each version of the cluster. */
-const PROTOCOLS = [1, 3, 4, 5, 6] as const;
-
-/** The peer protocol that a machine must support to become a member of a cluster of this version. */
-export function protocolOf(version: number): number {
-  return PROTOCOLS[version - 1] as number;
-}
-
 type KnownState = Pick<MemberState, 'members' | 'confState' | 'applied'>;
 
 /** A member's report about its cluster, for other machines. Null until a configuration is applied. */

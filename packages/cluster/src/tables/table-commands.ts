@@ -1,7 +1,9 @@
 /** The replicated commands that change the tables. Each result depends only on the request and the tables. */
 
+import { NEWEST_CLUSTER_VERSION } from '../records/cluster-version.js';
 import {
   ladderCodec,
+  type RaiseVersion,
   type SetDrain,
   type SetLeave,
   type SetPolicy,
@@ -73,6 +75,20 @@ export const tableCommands = {
     table: 'ladder',
     codec: ladderCodec<SetLeave>(),
     apply: (request, { ladder, members }) => ladder.setLeave(request, members),
+  }),
+  // It is never refused: a member of an earlier release stops at the entry whatever its result.
+  raiseVersion: command({
+    kind: 50,
+    table: 'ladder',
+    codec: ladderCodec<RaiseVersion>(),
+    apply: ({ version }, { ladder }): LadderOutcome => {
+      if (version > NEWEST_CLUSTER_VERSION)
+        throw new Error(
+          `the cluster has raised its version to ${version}; this release supports ${NEWEST_CLUSTER_VERSION}`,
+        );
+      ladder.raiseVersion(version);
+      return { ok: true };
+    },
   }),
   registerStandbys: command({
     kind: 30,

@@ -96,3 +96,14 @@ it('members, standbys and their calls work over TLS', async () => {
   expect(await c.add('one')).toBe(1);
   expect(await b.words()).toEqual(['one']);
 });
+
+it('a new cluster gets the newest cluster version, unless a member holds it back', { tags: ['slow'] }, async () => {
+  const [a, b] = await machines(2);
+  await Promise.all([a.start(), b.start({ maxClusterVersion: 5 })]);
+  const plan = async () => (await a.replica.explain()).plan.join('\n');
+  await expect.poll(plan, PATIENCE).toContain(`not yet 6: ${new URL(b.url).host} has maxClusterVersion: 5`);
+  expect(a.replica.status().clusterVersion).toBe(5);
+  await b.replica.stop();
+  await b.start();
+  await expect.poll(() => b.replica.status().clusterVersion, PATIENCE).toBe(6);
+});

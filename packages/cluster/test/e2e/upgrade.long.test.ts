@@ -1,13 +1,14 @@
-// The job queue under a writer, between the last release without versions and this code.
+// The job queue under a writer, between the last release and this code.
 import { setTimeout } from 'node:timers/promises';
-import { lacksReleases, RELEASES, releasedPackage, waitUntil } from '@understudy/testbed';
+import { LAST_RELEASE, lacksReleases, releasedPackage, waitUntil } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import type { Explanation, MachineInfo } from '../../src/index.js';
+import { NEWEST_CLUSTER_VERSION } from '../../src/records/cluster-version.js';
+import { filesIn } from '../files.js';
 import { type Environment, Fleet, type FleetMachine, installApps, statusOf, TIMEOUT_MS } from './fleet.js';
 import { call } from './job-queue.js';
 import { expectAgreement, verify, Writer } from './queue-writer.js';
 
-const RELEASE = RELEASES.find(({ commit }) => commit === '8026985c')!;
 /** Members are compared every three seconds, and a slow restart replaces no voter. */
 const OPTIONS = {
   heartbeatIntervalMs: 30,
@@ -17,12 +18,17 @@ const OPTIONS = {
 };
 const FAILOVER_MS = 5000;
 const JOB = { id: 'with an id', task: 'send mail' };
+const LONG = { timeout: TIMEOUT_MS, skip: lacksReleases() };
 
-const current = (version: number) => ({ OPTIONS: JSON.stringify({ ...OPTIONS, version }) });
-const planAt = async ({ port }: FleetMachine) => (await call<Explanation>(port, 'GET /plan')).plan.join('\n');
+const current = (options: object = {}) => ({ OPTIONS: JSON.stringify({ ...OPTIONS, ...options }) });
+
+async function planSays({ port }: FleetMachine, text: string): Promise<void> {
+  const says = async () => (await call<Explanation>(port, 'GET /plan')).plan.join('\n').includes(text);
+  await waitUntil(`the plan says "${text}"`, says);
+}
 
 async function startReleased() {
-  const released = { LIBRARY: await releasedPackage(RELEASE, 'cluster'), OPTIONS: JSON.stringify(OPTIONS) };
+  const released = { ...current(), LIBRARY: await releasedPackage(LAST_RELEASE, 'cluster') };
   const fleet = new Fleet(await installApps(), 'queue-app.js', released);
   const { leader, voter } = await fleet.bootstrap();
   const standby = await fleet.addStandby();
@@ -38,55 +44,47 @@ async function startReleased() {
   return { released, fleet, writer, deploy, leader, voter, standby };
 }
 
-async function expectHeldBack(upgraded: readonly FleetMachine[]): Promise<void> {
-  for (const machine of upgraded) {
-    const refusal = {
-      code: 'refused',
-      outcome: 'not-applied',
-      error: expect.stringContaining('needs all members upgraded'),
-    };
-    await expect(call(machine.port, 'POST /jobs-with-id', JOB)).rejects.toMatchObject(refusal);
-    expect(await statusOf(machine)).toMatchObject({ version: 0, difference: null });
-  }
-}
-
-const LONG = { timeout: TIMEOUT_MS, skip: lacksReleases() };
-
-it('a cluster is upgraded and rolled back, and has no ids or version while it is mixed', LONG, async () => {
+it('a cluster is upgraded and rolled back, and its members are compared and share ids meanwhile', LONG, async () => {
   const { released, fleet, writer, deploy, leader: last, voter, standby } = await startReleased();
   const first = voter.filter((machine) => machine !== last);
-  await deploy([standby, ...first], current(1));
-  await expectHeldBack([...first, standby]);
-
-  // Only an upgraded leader begins comparisons, and could raise the version.
-  while ((await fleet.settle()).leader === last) await deploy([last], released);
-  await expectAgreement(first);
-  await expectHeldBack([...first, standby]);
-  expect(await planAt(standby)).toContain('runs an earlier release');
-
-  await deploy([last, ...first], current(0));
+  await deploy([standby, ...first], current({ clusterVersionDelayMs: 0 }));
+  for (const { port } of fleet.machines)
+    expect(await call(port, 'POST /jobs-with-id', JOB)).toMatchObject({ isNew: true });
   await expectAgreement(voter);
+
+  // Only an upgraded leader could raise the version.
+  while ((await fleet.settle()).leader === last) await deploy([last], released);
+  await planSays(standby, 'runs an earlier release');
+  await expectAgreement(voter);
+
+  await deploy([...first, last], current());
+  await planSays(standby, 'members can be downgraded for another');
+  for (const machine of voter) expect(await statusOf(machine)).toMatchObject({ clusterVersion: LAST_RELEASE.version });
   await deploy(fleet.machines, released);
   await writer.stop();
-  expect((await verify(fleet, [writer])).map(({ id }) => id)).not.toContain(JOB.id);
+  expect((await verify(fleet, [writer])).filter(({ id }) => id === JOB.id)).toHaveLength(1);
 });
 
 it(
-  'after a version has risen, the release refuses the directory, and its standby replaces no voter',
+  'after the cluster version has risen, the release refuses the directory, and its standby replaces no voter',
   LONG,
   async () => {
     const { released, fleet, writer, deploy, voter, standby } = await startReleased();
     const [survivor, downgraded] = voter as [FleetMachine, FleetMachine];
-    await deploy(voter, current(1));
-    await waitUntil('the version has risen', async () => (await statusOf(downgraded)).version === 1);
-    for (const { port } of voter) expect(await call(port, 'POST /jobs-with-id', JOB)).toMatchObject({ isNew: true });
+    await deploy(voter, current({ clusterVersionDelayMs: 0, maxClusterVersion: LAST_RELEASE.version }));
+    await planSays(survivor, `has maxClusterVersion: ${LAST_RELEASE.version}`);
+    await deploy(voter, current({ clusterVersionDelayMs: 0 }));
+    const hasRisen = async () => (await statusOf(downgraded)).clusterVersion === NEWEST_CLUSTER_VERSION;
+    await waitUntil('the cluster version has risen', hasRisen);
     await call(survivor.port, 'POST /policy', { failoverAfterMs: FAILOVER_MS });
 
     await downgraded.process.stop();
+    const before = await filesIn(downgraded.directory);
     fleet.start(downgraded, released);
     await waitUntil('the release exits', () => !downgraded.process.running);
-    expect(downgraded.process.output).toContain('the checkpoint has version 2; this release supports 1');
-    await waitUntil('the plan names the standby', async () => (await planAt(survivor)).includes('runs older code'));
+    expect(downgraded.process.output).toContain(`has format ${NEWEST_CLUSTER_VERSION}, and this release opens up to`);
+    expect(await filesIn(downgraded.directory)).toEqual(before);
+    await planSays(survivor, 'it supports protocol');
     // No event marks an activation that does not happen.
     await setTimeout(3 * FAILOVER_MS);
     const listed = await call<MachineInfo[]>(survivor.port, 'GET /members');

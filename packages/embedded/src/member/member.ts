@@ -35,8 +35,8 @@ const POLICY: NonNullable<ServerOptions['policy']> = {
   removalWindowMs: 60_000,
 };
 
-/** The version of the previous release, so that an app can be rolled back after a complete rollout. */
-const CLUSTER_VERSION = 4;
+/** The highest version of the last release, so that an app can be rolled back after a complete rollout. */
+const CLUSTER_VERSION = 5;
 const HISTORY = '5m';
 /** A member shares its machine with the app, so it keeps less in memory than a server does. */
 const SHORT_LOG = { snapshotCount: 1000, snapshotCatchupEntries: 1000 };

@@ -2,6 +2,7 @@
 import type {
   ForgetStandbys,
   PublishOutcome,
+  RaiseVersion,
   RegisterStandbys,
   ReleaseStandby,
   ReserveStandby,
@@ -45,6 +46,7 @@ export const setPolicy: Command<SetPolicy, LadderOutcome> = {
 export const setDrain: Command<SetDrain, LadderOutcome> = since(1, tableCommands.setDrain);
 export const setLeave: Command<SetLeave, LadderOutcome> = since(4, tableCommands.setLeave);
 export const setSilences: Command<SetSilences, LadderOutcome> = since(1, tableCommands.setSilences);
+export const raiseVersion: Command<RaiseVersion, LadderOutcome> = since(3, tableCommands.raiseVersion);
 export const registerStandbys: Command<RegisterStandbys, StandbyOutcome> = since(1, tableCommands.registerStandbys);
 export const forgetStandbys: Command<ForgetStandbys, StandbyOutcome> = since(1, tableCommands.forgetStandbys);
 export const reserveStandby: Command<ReserveStandby, StandbyOutcome> = since(1, tableCommands.reserveStandby);

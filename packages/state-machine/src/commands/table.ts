@@ -8,6 +8,7 @@ import { nameBackupOwner, recordBackups } from './backups.js';
 import {
   forgetStandbys,
   publishMember,
+  raiseVersion,
   registerStandbys,
   releaseStandby,
   reserveStandby,
@@ -22,7 +23,6 @@ import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { setMemoryLimit } from './memory.js';
 import { awaitMigration, migrate } from './migration.js';
-import { raiseVersion } from './version.js';
 
 export const commands = {
   put,

@@ -4,9 +4,6 @@
  */
 import type { LeaseCheckpoint } from '@understudy/mvcc';
 
-/** The first version of the peer protocol whose members apply this command. */
-export const CHECKPOINTS_SINCE = 2;
-
 const CHECKPOINT_BYTES = 16;
 
 export function encodeCheckpoints(checkpoints: readonly LeaseCheckpoint[]): Uint8Array {

@@ -10,7 +10,7 @@ import { type DirectoryIdentity, decodeIdentity, encodeIdentity, type IdentityCo
 import { IDENTITY_FILE } from './layout.js';
 
 export const FIRST_RAISED_FORMAT = 3;
-export const NEWEST_FORMAT = 5;
+export const NEWEST_FORMAT = 6;
 
 export interface IdentityFile {
   readonly copy: IdentityCopy;

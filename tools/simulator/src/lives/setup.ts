@@ -1,10 +1,12 @@
 /** The parameters of a life, drawn from its seed: machines, their flags, the policy, and clients. Plain data. */
+
 import type { RaftNodeOptions } from '@understudy/raft-node';
 import { DISASTER_NAMES, type DisasterName } from '../disasters/disasters.js';
 import { FOUNDINGS, type Founding } from '../machines/first-flags.js';
 import { Random } from '../random.js';
 import { PROMOTE_MAX_LAG } from '../setup.js';
 import { type Age, drawAge, drawEpochMs } from './age.js';
+import { LAST_RELEASE_VERSION } from './version-gate.js';
 
 /** Options of `raft-node` without a flag. With small ones, a few small requests take the paths of many large ones. */
 export type NodeLimits = Pick<RaftNodeOptions, 'applyTurnEntries' | 'maxAppendBytes' | 'maxInflightMessages'>;
@@ -60,8 +62,15 @@ export function lifeSetupOf(seed: number): LifeSetup {
     founding: random.pick(FOUNDINGS),
     age: random.chance(0.35) ? drawAge(random) : null,
     epochMs: drawEpochMs(random),
-    former: { slots: slots.filter(() => isMixed && random.chance(0.8)), version: random.pick([1, 2, 3]) },
+    former: drawFormer(random, isMixed ? slots : []),
   };
+}
+
+/** Only the last release runs beside this one. A cluster has a lower version only if all its machines are held at it. */
+function drawFormer(random: Random, slots: readonly number[]): LifeSetup['former'] {
+  const most = slots.filter(() => random.chance(0.8));
+  const version = random.pick([1, 3, LAST_RELEASE_VERSION]);
+  return { slots: version === LAST_RELEASE_VERSION ? most : slots, version };
 }
 
 /** With `size`, it has so many voters, and no generations. */

@@ -1,5 +1,5 @@
 /** Tells if a fleet has come to rest after its faults. */
-import { NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
+import { NEWEST_CLUSTER_VERSION } from '@understudy/cluster/internal/tables';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import type { Losses } from './losses.js';

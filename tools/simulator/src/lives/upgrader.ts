@@ -1,5 +1,5 @@
 /** Changes the release of machines. A machine goes back only while another member still keeps the way back open. */
-import { NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
+import { NEWEST_CLUSTER_VERSION } from '@understudy/cluster/internal/tables';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import type { Release } from './fault.js';

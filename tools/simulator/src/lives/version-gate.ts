@@ -3,9 +3,9 @@
  * machine of a former release is one with `--max-cluster-version`.
  */
 
-import type { MemberRecord } from '@understudy/cluster/internal/tables';
+import { type MemberRecord, NEWEST_CLUSTER_VERSION } from '@understudy/cluster/internal/tables';
 import type { Command } from '@understudy/raft-node';
-import { decodeEntry, NEWEST_CLUSTER_VERSION, type ReplicatedState } from '@understudy/state-machine';
+import { decodeEntry, type ReplicatedState } from '@understudy/state-machine';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import { Violation } from '../violation.js';
@@ -16,7 +16,9 @@ const RELEASED_KINDS = [
   [9],
   [40, 50, 61],
   [62, 70, 80, 90],
+  [81, 91],
 ];
+export const LAST_RELEASE_VERSION = RELEASED_KINDS.length;
 
 export class VersionGate {
   readonly name = 'version-gate';

@@ -1,5 +1,5 @@
 /** Flags for upgrades and downgrades. */
-import { NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
+import { DEFAULT_VERSION_DELAY_MS, NEWEST_CLUSTER_VERSION } from '@understudy/cluster/internal/tables';
 import type { FlagGroup } from './flag.js';
 
 export const UPGRADE_FLAGS: FlagGroup = {
@@ -10,7 +10,7 @@ export const UPGRADE_FLAGS: FlagGroup = {
       kind: 'duration',
       value: 'duration',
       own: true,
-      default: 3_600_000,
+      default: DEFAULT_VERSION_DELAY_MS,
       shared: 'value',
       help: 'how long all members must run a new release before the cluster version is raised; after that, a downgrade is not possible',
     },

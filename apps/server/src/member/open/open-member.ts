@@ -27,7 +27,7 @@ import { DiskTimings } from '../../telemetry/disk-timings.js';
 import type { Logger } from '../../telemetry/logger.js';
 import { PeerTimings } from '../../telemetry/peer-timings.js';
 import { versionReport } from '../../version.js';
-import { clusterVersion } from '../cluster-version.js';
+import { clusterVersion } from '../api-version.js';
 import { forceByFlag } from './force-by-flag.js';
 import { logBounds } from './log-bounds.js';
 import { checkRestoredAlone } from './restored-alone.js';

@@ -1,7 +1,7 @@
 /** The reported versions: of one member, of members of several releases, and on a request for a downgrade. */
 import { type MemberRecord, newMemberRecord } from '@understudy/cluster/internal/tables';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { clusterVersion } from '../../src/member/cluster-version.js';
+import { clusterVersion } from '../../src/member/api-version.js';
 import { ETCD_API_VERSION, minorVersion } from '../../src/version.js';
 import { jsonCall } from '../json-call.js';
 import { type LoneServer, startLoneServer } from '../lone-server.js';
