@@ -87,9 +87,9 @@ tests:
   - name: a lack of failure tolerance counts on across a change of leader
     interval: 1m
     input_series:
-      - { series: 'understudy_ladder_slack{job="understudy", instance="a"}', values: 1 0 0 stale }
+      - { series: 'understudy_ladder_failure_tolerance{job="understudy", instance="a"}', values: 1 0 0 stale }
       - { series: 'understudy_ladder_members{job="understudy", instance="a", role="voter"}', values: 3 3 3 stale }
-      - { series: 'understudy_ladder_slack{job="understudy", instance="b"}', values: _ _ _ 0x7 }
+      - { series: 'understudy_ladder_failure_tolerance{job="understudy", instance="b"}', values: _ _ _ 0x7 }
       - { series: 'understudy_ladder_members{job="understudy", instance="b", role="voter"}', values: _ _ _ 3x7 }
     promql_expr_test:
       - { eval_time: 5m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
@@ -101,7 +101,7 @@ tests:
   - name: a cluster of one voter is not expected to tolerate a failure
     interval: 1m
     input_series:
-      - { series: 'understudy_ladder_slack{job="understudy", instance="a"}', values: 0x10 }
+      - { series: 'understudy_ladder_failure_tolerance{job="understudy", instance="a"}', values: 0x10 }
       - { series: 'understudy_ladder_members{job="understudy", instance="a", role="voter"}', values: 1x10 }
     promql_expr_test:
       - { eval_time: 10m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }

@@ -47,9 +47,9 @@ groups:
           action: Compare "ctl status" on each of them. Stop the one that runs on a copied disk, or belongs to another cluster.
 
       - alert: UnderstudyNoFailureTolerance
-        # A cluster that is meant to have one voter never has any. Earlier releases report only the slack.
+        # A cluster that is meant to have one voter never has any.
         expr: |
-          min by (job) (understudy_ladder_failure_tolerance{job=~"understudy.*"} or understudy_ladder_slack{job=~"understudy.*"}) < 1
+          min by (job) (understudy_ladder_failure_tolerance{job=~"understudy.*"}) < 1
           and on (job) (
             understudy_ladder_members{job=~"understudy.*", role="voter"} > 1
             or understudy_problems{job=~"understudy.*", code="under-size"}

@@ -2,14 +2,7 @@
 // quorum or a password, and no member can delay the others.
 
 import { type Client, ClientError } from '@understudy/client';
-import {
-  type Problem,
-  parseEarlierStatus,
-  problemOf,
-  quorumSize,
-  rankProblems,
-  recoveryAdvice,
-} from '@understudy/membership';
+import { type Problem, problemOf, quorumSize, rankProblems, recoveryAdvice } from '@understudy/membership';
 import {
   ClusterService,
   ClusterState,
@@ -115,7 +108,7 @@ function stateOf(clusterId: number, members: readonly SurveyedMember[]): Cluster
 function problemsOf(members: readonly SurveyedMember[]): Problem[] {
   const down = members.filter(({ view }) => view === undefined);
   const reported = members.flatMap(({ member, view }) => {
-    const problems = view === undefined ? [] : (view.problems?.items ?? parseEarlierStatus(view).problems);
+    const problems = view?.problems?.items ?? [];
     return problems.map((one) =>
       one.code === 'unreachable' ? { ...one, text: `from ${nameOf(member)}, ${one.text}` } : one,
     );
@@ -150,7 +143,7 @@ async function viewAt(client: Client, question: Question): Promise<MemberViewRes
     if (!(error instanceof ClientError) || error.code === 'DEADLINE_EXCEEDED' || error.code === 'CANCELLED')
       throw error;
   }
-  // A member of an earlier release, or one that has a leader and demands a user, still tells its status.
+  // A member that has a leader and demands a user still tells its status.
   const { endpoint, ...options } = question;
   const { header, leader, raftIndex, raftAppliedIndex } = await client.maintenance.status(endpoint, options);
   const list = await client

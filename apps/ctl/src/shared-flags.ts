@@ -6,7 +6,7 @@ import type { Newcomer } from './output/join-environment.js';
 
 const NONE: SharedFlags = { items: [], withheld: [] };
 
-/** Empty if the leader runs an earlier release, or the server has only etcd's methods. */
+/** Empty if the server has only etcd's methods. */
 export async function sharedFlagsOf(client: Client): Promise<SharedFlags> {
   try {
     return (await client.call(LadderService.methods.policyGet, {})).sharedFlags ?? NONE;

@@ -1,12 +1,11 @@
 import type { Client, ClusterPicture } from '@understudy/client';
 import { problemOf } from '@understudy/membership';
 import {
-  AlarmType,
   BackupStatus,
   ClusterEvent,
+  ClusterSecurity,
   ClusterState,
   ClusterStatusResponse,
-  Decision,
   LadderMember,
   MemberPerformance,
   MemberReport,
@@ -80,34 +79,17 @@ it('says of each machine how it is, and each cause once', () => {
   );
 });
 
-it('fills the state from single calls if the leader runs an earlier release', async () => {
-  const answer = ClusterStatusResponse.create({
-    members: [member(5, { name: '', role: 'learner', registration: '00000000000000a5' })],
-    holds: [PlanHold.create({ memberId: 5, text: 'member 0000000000000005 is behind' })],
-    decisions: [Decision.create({ text: 'activate standby n5 (00000000000000a5) as a learner', outcome: 'done' })],
-    explain: [
-      'the quorum',
-      'but for the pause: promote n5',
-      'hold: paused',
-      'member 0000000000000005 cannot be reached: timeout',
-    ],
-  });
-  const client = {
-    call: async () => ({ standbys: [StandbyEntry.create({ name: 'n6', connected: true, untrusted: 'no secret' })] }),
-    maintenance: { alarms: async () => ({ alarms: [{ memberId: 5, alarm: AlarmType.NOSPACE }] }) },
-  } as unknown as Client;
-  const state = await leaderState(client, answer, undefined);
-  expect(state.problems?.items).toMatchObject([{ code: 'NOSPACE' }, { code: 'unreachable', memberId: 5 }]);
-  expect(ledReport({ answer, state }, PIPE, 0).lines.join('\n')).toMatch(
-    /n5 +learner.*\n +n6 +standby +needs approval.*NEXT\n +n5 is behind\n +but for the pause: promote n5/s,
-  );
+it('refuses the answer of 0.1.0, which would look healthy', async () => {
+  const answer = ClusterStatusResponse.create({ voters: 1, answeringVoters: 1, quorum: 1, explain: ['a fault'] });
+  await expect(leaderState({} as Client, answer, undefined)).rejects.toThrow('runs Understudy 0.1.0');
 });
 
 it.each([
   ['Degraded. Backups are failing', 'access denied'],
   ['Unknown. This status is incomplete', ''],
 ])('says "%s" if the observation is late', async (headline, error) => {
-  const answer = ClusterStatusResponse.create({ voters: 1, answeringVoters: 1, quorum: 1, problems: { items: [] } });
+  const security = ClusterSecurity.create();
+  const answer = ClusterStatusResponse.create({ voters: 1, answeringVoters: 1, quorum: 1, security });
   const client = { call: async () => ({ status: BackupStatus.create({ enabled: true, error }) }) } as unknown as Client;
   const state = await leaderState(client, answer, undefined);
   expect(ledReport({ answer, state }, PIPE, 0).lines[1]).toContain(headline);

@@ -26,7 +26,7 @@ async function start(listed: Partial<ResponseHeader> = {}) {
   return { client, reader };
 }
 
-it('a reader of an earlier release gets no more call types that it has refused, but still gets ranges', async () => {
+it('a reader gets no more call types that it has refused, but still gets ranges', async () => {
   const { client, reader } = await start();
   let refusals = 0;
   reader.refuseWatch = () => {

@@ -109,7 +109,7 @@ export class Cluster implements AsyncDisposable {
     link.on('generation', ({ cause, clusterId, formerClusterId }) => {
       if (cause === 'clusters-met') tokens.leaveRival();
       if (clusterId === formerClusterId) tokens.leaveClone();
-      // The other copies do not know this one's tokens, and those of an earlier release do not raise the epoch at all.
+      // The other copies do not know this one's tokens.
       void this.#settle(tokens);
       for (const value of this.#values.values()) value.readAgain();
     });

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { MemberOptions } from '../src/contracts/join-options.js';
 import { type AppProcess, chooseFolder } from '../src/link/folder-choice.js';
@@ -34,10 +34,4 @@ it('a folder that others can write is not adopted, whatever its mark says', () =
   const planted = use();
   chmodSync(planted, 0o777);
   expect(use({ cwd: '/releases/2' })).not.toBe(planted);
-});
-
-it.runIf(process.platform === 'linux')('the unmarked folder of a running process is adopted', () => {
-  const { path } = chooseFolder({ ...worker, cwd: process.cwd() }, OPTIONS, 0);
-  mkdirSync(path, { mode: 0o700 });
-  expect(use({}, { secret: 'the second', previousSecret: OPTIONS.secret })).toBe(path);
 });

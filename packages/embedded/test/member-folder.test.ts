@@ -50,7 +50,7 @@ describe.each([
   test('if no app attaches', async () => {
     vi.useFakeTimers();
     const exited = exit();
-    new MemberProcess(folder, isFirst).endIfUnused();
+    new MemberProcess(folder, isFirst, 'build').endIfUnused();
     expect([await exited, existsSync(folder.path)]).toEqual([0, !isFirst]);
   });
 
@@ -58,8 +58,8 @@ describe.each([
     vi.spyOn(Member, 'start').mockRejectedValue(new Error('the port is in use'));
     const exited = exit();
     const socket = new PassThrough() as unknown as Socket;
-    new MemberProcess(folder, isFirst).accept(socket);
-    send(socket, { type: 'attach', options: {} as MemberOptions });
+    new MemberProcess(folder, isFirst, 'build').accept(socket);
+    send(socket, { type: 'attach', options: {} as MemberOptions, build: 'build' });
     // The process must not read its own answer.
     vi.spyOn(socket, 'write').mockReturnValue(true);
     expect([await exited, existsSync(folder.path)]).toEqual([1, !isFirst]);

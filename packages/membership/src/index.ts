@@ -5,7 +5,6 @@ export { checkRemoveMember } from './commands/remove-check.js';
 export { checkReplace, checkReplaceByStandby, type ReplaceRequest } from './commands/replace-check.js';
 export { checkRollout, type RolloutQuestion } from './commands/rollout-check.js';
 export { checkUpdate } from './commands/update-check.js';
-export { parseEarlierStatus } from './diagnosis/compat/earlier-release.js';
 export { type Problem, problemOf, rankProblems } from './diagnosis/problem.js';
 export { type RecoveryCandidate, recoveryAdvice } from './diagnosis/recovery-advice.js';
 export { redundancyProblems } from './diagnosis/redundancy.js';

@@ -44,7 +44,7 @@ function inspected(profile: Partial<MachineProfile> = {}, ...broken: string[]): 
       failure: broken.includes(`${direction} ${voterId}`) ? 'refused' : '',
     })),
   );
-  return { inspection: { atMs: NOW_MS, profile: { ...PROFILE, ...profile }, isEarlierRelease: false, links } };
+  return { inspection: { atMs: NOW_MS, profile: { ...PROFILE, ...profile }, links } };
 }
 
 const votersWith = (profile: Partial<MachineProfile>, third: Partial<MemberView> = {}): MemberView[] =>
@@ -60,7 +60,6 @@ const planOf = (members: MemberView[], standbys: StandbyView[] = []) =>
   planned(members, { activeSize: 3 }, { stateSize, standbys });
 
 describe('the verdict on a standby', () => {
-  const earlier = { inspection: { ...inspected({}, 'inbound 2').inspection, profile: null, isEarlierRelease: true } };
   const { maxTxnOps: _ops, tokenScheme: _scheme, issuesTokens: _issues, ...general } = PROFILE;
   const plain = machineProfile(general);
 
@@ -107,7 +106,6 @@ describe('the verdict on a standby', () => {
     ],
     ['beside a new voter', inspected(), 'unverified not-checked unknown', [...VOTERS, voter(4)]],
     ['before its inspection', { inspection: null }, 'unverified not-checked unknown'],
-    ['of an earlier release', earlier, 'unverified inbound-link unknown earlier-release unknown'],
     ['of another protocol', { protocol: { min: 2, max: 2 } }, 'unfit version blocks'],
     ['that is not trusted', { untrusted: 'no secret' }, 'unfit not-approved blocks'],
   ])('%s', (_, given, expected, voters = VOTERS) => {
@@ -264,15 +262,6 @@ it('the next candidates are the best two of each zone', () => {
 
 describe('a rollout', () => {
   const replicas = { count: 5, maxVoters: 3 };
-
-  it.each([
-    [1, false],
-    [2, true],
-  ])('that downgrades to protocol %i, with standbys that send no registration id, may continue: %s', (max, goesOn) => {
-    const voters = VOTERS.map((one) => ({ ...one, protocol: { min: 1, max: 3 } }));
-    const cluster = view(voters, { protocol: 2, standbys: [standby(9, { protocol: { min: 1, max } })] });
-    expect(checkRollout(cluster, { memberId: 0, waitingIds: [] }, policy({ activeSize: 3 }), NOW_MS).ok).toBe(goesOn);
-  });
 
   const alone = { members: VOTERS.slice(0, 1) };
 

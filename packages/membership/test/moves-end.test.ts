@@ -118,7 +118,7 @@ describe.each(['heapBytes', 'diskBytes'])('a voter with too few %s', (field) => 
       requiresClientCertificates: false,
       certificateFault: '',
     };
-    return { inspection: { atMs: NOW_MS, isEarlierRelease: false, links: [], profile } };
+    return { inspection: { atMs: NOW_MS, links: [], profile } };
   };
   const way = (machines: Partial<MemberView>[]) => comeToRest(with_(clusterOf(machines, 3, 'learners'), { stateSize }));
 

@@ -139,12 +139,4 @@ describe('a new machine that may get no vote', () => {
     const answers = [2, 3].map((ordinal) => askAs({ ...UNCHECKED, ordinal }, { replicas: { count: 4, maxVoters: 3 } }));
     expect(answers).toEqual([waits(`${s(9)} is being checked`), 'ok']);
   });
-
-  it('may be any connected standby of an earlier release, if it does not say who it is', () => {
-    const protocol = { min: 1, max: 2 };
-    const answers = [{}, { connected: false }, { protocol }].map((state) =>
-      ask([voter(1, { protocol })], 1, {}, { standbys: [standby(8), standby(9, { ...UNCHECKED, ...state })] }),
-    );
-    expect(answers).toEqual([waits(`${s(9)} is being checked`), 'ok', 'ok']);
-  });
 });

@@ -1,12 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  ClusterAlarm,
-  ClusterProblem,
-  ClusterState,
-  ClusterStatusResponse,
-  LadderMember,
-  MigrationStatus,
-} from '../src/index.js';
+import { ClusterProblem, ClusterState, ClusterStatusResponse, LadderMember, MigrationStatus } from '../src/index.js';
 import { clusterHealth, problemGroups, quotaUsage } from '../src/internal/index.js';
 
 const WHOLE = { voters: 3, answeringVoters: 3, quorum: 2, failureTolerance: 1 };
@@ -45,7 +38,7 @@ it.each<[string, boolean, Partial<ClusterState>]>([
   ['Degraded. X; the cluster survives 1 failure.', false, problem('backup-late', 'warning')],
   ['Degraded. X; one more', true, { ...without({}), ...problem('of-a-later-release', 'critical') }],
   ['Unavailable. The database is full', true, problem('NOSPACE', 'critical')],
-  ['(CORRUPT): writes are refused', true, { alarms: [ClusterAlarm.create({ kind: 'CORRUPT' })] }],
+  ['(CORRUPT): writes are refused', true, problem('CORRUPT', 'critical')],
   ['Unavailable. Clients are refused', true, { migration: MigrationStatus.create({ phase: 'following' }) }],
   ['until the migration', true, problem('migration-pending', 'warning')],
   ['Unavailable. Too few voters', true, status({ answeringVoters: 1 })],

@@ -1,7 +1,6 @@
 // The commands that apply to one machine in its present role.
 import { LadderService } from '@understudy/protocol';
-import { ENDPOINTS } from '../session/endpoints.js';
-import { client, picture } from '../session/session.js';
+import { client } from '../session/session.js';
 import type { Run, RunOptions } from '../ui/dialog.js';
 import type { Command } from './command-dialog.js';
 import { type Machine, votes } from './machines.js';
@@ -46,7 +45,7 @@ function rowsOf(machine: Machine): (Row | false)[] {
       'Make leader',
       `Make ${name} the leader`,
       `${name} leads.`,
-      (options) => moveLeader(id, options),
+      (options) => client().call(LadderService.methods.transferLeadership, { targetId: id }, options),
     ],
     role === 'learner' && [
       'promote',
@@ -94,14 +93,6 @@ function rowsOf(machine: Machine): (Row | false)[] {
       (options) => cluster.memberRemove(id, options),
     ],
   ];
-}
-
-/** Asks the leader directly if the page can reach it: leaders of earlier releases accept no forwarded transfer. */
-async function moveLeader(targetId: number, options: RunOptions): Promise<void> {
-  const leader = picture().state.status?.members.find(({ isLeader }) => isLeader);
-  const endpoint = leader?.clientUrls.find((url) => ENDPOINTS.includes(url));
-  if (endpoint === undefined) await client().call(LadderService.methods.transferLeadership, { targetId }, options);
-  else await client().maintenance.moveLeader(targetId, { ...options, endpoint });
 }
 
 async function leave(id: number, options: RunOptions): Promise<void> {

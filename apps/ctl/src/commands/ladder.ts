@@ -1,8 +1,5 @@
-// Commands for the automatic membership: cluster status, plan, drain, pause, resume, policy and standby.
-import { ClientError } from '@understudy/client';
 import {
   DrainResponse,
-  etcdErrorName,
   LadderService,
   PauseResponse,
   PolicyGetResponse,
@@ -12,7 +9,7 @@ import {
 } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { completeWith } from '../completed-arguments.js';
-import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { badArgs } from '../exit-code.js';
 import { memberIdOf, memberWord } from '../member-argument.js';
 import { integerFlag } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
@@ -188,17 +185,10 @@ function addStandbyRemove(group: Command, context: RunContext): void {
       throw badArgs('standby remove command needs the name, registration or peer URL of a standby');
     await withClient(context, command, async ({ client, printer }) => {
       for (const word of new Set(words)) {
-        const answer = await client.ladder.standbyRemove(word).catch(explainEarlierRelease);
+        const answer = await client.ladder.standbyRemove(word);
         const lines = [`Standby ${answer.standby?.name} (${answer.standby?.registration}) is removed`];
         printer.report({ type: StandbyRemoveResponse, answer, lines, tables: [] });
       }
     });
   });
-}
-
-function explainEarlierRelease(error: unknown): never {
-  if (!(error instanceof ClientError)) throw error;
-  if (error.code !== 'UNIMPLEMENTED' && etcdErrorName(error.message) !== 'notCapable') throw error;
-  const text = `${error.endpoint} or its leader cannot remove standbys; upgrade it, or wait for removeDelay`;
-  throw new CtlError(ExitCode.badFeature, text, { cause: error });
 }

@@ -8,7 +8,6 @@ import { withTimeout } from '@understudy/waiting';
 import type { Command } from 'commander';
 import { outdatedListProblems } from '../cluster-dir/outdated-list.js';
 import { surveyCluster } from '../cluster-survey.js';
-import { withReleases } from '../compat/machine-releases.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import type { GlobalFlags } from '../global-flags.js';
 import { identifyClusters } from '../identify-clusters.js';
@@ -68,7 +67,7 @@ async function printStatus(scope: CommandScope, layout: Layout, found: readonly 
   }
   // What has delayed the leader's answer delays the picture too.
   const picture = await withTimeout(observing, Math.max(PICTURE_MS, performance.now() - beganMs));
-  const led = await withReleases(flags, await leaderState(client, seen, picture?.state));
+  const led = await leaderState(client, seen, picture?.state);
   const state = withProblems(led, [...found, ...(await outdatedListProblems(flags, led))]);
   printer.report(ledReport({ answer: seen, state, picture }, layout, Date.now()));
 }

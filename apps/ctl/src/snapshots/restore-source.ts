@@ -6,7 +6,7 @@ import { CtlError, ExitCode } from '../exit-code.js';
 import type { Io } from '../io.js';
 import { progressOf } from './progress.js';
 import { withSnapshotInput } from './snapshot-input.js';
-import { counted, describeState, hasBcryptHash, needsPasswordLine, withPortablePasswords } from './summary.js';
+import { counted, describeState, needsPasswordLine, withPortablePasswords } from './summary.js';
 
 const BARE_DATABASE =
   "for member/snap/db, name the member's directory instead; --skip-hash-check takes the file as it is, perhaps without the last writes";
@@ -16,8 +16,6 @@ const FENCED =
   'Warning: this etcd was fenced by a migration. If the cutover was completed, later writes are only in the new cluster';
 const UNCHECKED =
   'Warning: no hash was checked, so a changed byte in a key or a value would not be noticed. A snapshot of etcd has a hash';
-const EARLIER_RELEASES =
-  'The passwords are kept as bcrypt hashes. A member of an earlier release refuses them, until they are set again';
 
 interface RestoreSource {
   /** Of a snapshot of Understudy. */
@@ -68,7 +66,6 @@ function convert(io: Io, data: EtcdData, checkHash: boolean): RestoreSource {
       ...(history.orphans.size === 0
         ? []
         : [`Warning: ${counted(history.orphans.size, 'key')} with a lease that is gone will not expire, as in etcd`]),
-      ...(state.users.some(hasBcryptHash) ? [EARLIER_RELEASES] : []),
     ],
   };
 }

@@ -89,7 +89,6 @@ const MEANINGS: Record<Code, string> = {
     'The cluster refuses clients until a [migration from etcd](../move-from-etcd.md) ends, but no `ctl migrate` is running.',
   'auth-pending': 'The leader refuses clients until authentication is enabled.',
   withheld: 'An embedded server refuses writes until it has ruled out a second cluster.',
-  other: 'A member that runs an earlier release has sent a text without a code.',
   'awaiting-start': 'A member that you added has not started yet. After `learnerStall`, this becomes `never-started`.',
   'waits-for-size':
     'A member was added to vote, but [`activeSize`](ladder.md#the-number-of-voters) was set and leaves no place for it.',

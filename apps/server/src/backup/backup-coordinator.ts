@@ -140,7 +140,7 @@ export class BackupCoordinator {
       if (nowMs - atMs >= this.#reportTimeoutMs) continue;
       const name = this.#member.state.members.get(id)?.name;
       if (status.url !== writer.status.url) return `member ${name} has another --backup-url, ${status.url}`;
-      // Earlier releases report no endpoint.
+      // Only some kinds of store have an endpoint.
       if (report.endpoint === undefined || writer.report.endpoint === undefined) continue;
       if (report.endpoint !== writer.report.endpoint)
         return `member ${name} has another endpoint in --backup-url, ${report.endpoint || 'the default one'}`;

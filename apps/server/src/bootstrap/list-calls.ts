@@ -14,7 +14,6 @@ export const NEXT_CALL_MS = 15_000;
 /** A longer gap between two probes may be a pause of the process, in which it heard nothing. */
 const MAX_STEP_MS = 1000;
 
-/** Earlier releases ignore it. */
 const HEADER = 'understudy-listed-by';
 const MAX_FIELD_CHARACTERS = 300;
 

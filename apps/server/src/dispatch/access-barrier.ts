@@ -30,7 +30,6 @@ export class AccessBarrier {
   async wait(call: Call, timeoutMs: number): Promise<void> {
     const caughtUp = this.#catchUp(call, timeoutMs).then(() => true);
     if (await withTimeout(caughtUp, this.#member.config.electionTimeoutMs / 2)) return;
-    // An earlier release does not answer the question.
     const isUnchanged = this.#askLeader(timeoutMs).then(
       (status) => this.#agreesWith(status),
       () => false,

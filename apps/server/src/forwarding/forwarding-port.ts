@@ -8,7 +8,6 @@ import type { EventEmitter } from 'node:events';
 import type { StandbyLoop } from '@understudy/cluster/internal/machine';
 import type { Dial } from '@understudy/cluster/internal/peers';
 import type { ClusterReport } from '@understudy/cluster/internal/tables';
-import { FORWARDER_RELEASE_HEADER } from '@understudy/protocol/internal';
 import {
   answerProbe,
   type ClientBackend,
@@ -25,7 +24,7 @@ import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Network } from '../environment.js';
 import { dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
-import { SERVER_VERSION, VERSION_REPORT } from '../version.js';
+import { VERSION_REPORT } from '../version.js';
 import { AnonymousDial } from './anonymous-dial.js';
 import { clientTargets } from './client-target.js';
 import { portOptions } from './port-options.js';
@@ -232,7 +231,6 @@ export class ForwardingPort extends ClientPort {
     if (forwarder === null) return;
     const backend: ClientBackend = {
       onRequest: (request, response) => {
-        if (request.url === '/version') response.setHeader(FORWARDER_RELEASE_HEADER, SERVER_VERSION);
         if (probes === BETWEEN_MODES && answerProbe(probes, request, response)) request.resume();
         else forwarder.onRequest(request, this.#track(response));
       },

@@ -103,8 +103,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     if (record !== undefined) return this.#isBehindReport && this.#reportedSelf?.isLearner === true;
     if (hasLeft(this.#member.id, this.#member.state)) return this.#isLeaving;
     const self = this.#reportedSelf;
-    // The report of an earlier release shows only whether the learner is an activated standby.
-    return self?.isLearner === true && (forwardsAsLearner(self) || self.registration !== '');
+    return self?.isLearner === true && forwardsAsLearner(self);
   }
 
   get votes(): boolean {

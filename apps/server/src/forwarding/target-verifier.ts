@@ -3,8 +3,8 @@
 import type { Dial } from '@understudy/cluster/internal/peers';
 import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import type { Logger } from '../telemetry/logger.js';
-import { askPeerPort } from './compat/peer-port-identity.js';
 import { decodeIdentity, findMismatch } from './member-identity.js';
+import { askPeerPort } from './peer-port-identity.js';
 
 export interface TargetVerifierDeps {
   readonly logger: Logger;

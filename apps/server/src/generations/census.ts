@@ -87,10 +87,10 @@ export function memberUrlsIn(answer: Sighting): readonly string[] {
   return answer.kind === 'member' ? answer.report.members.flatMap(({ peerUrls }) => peerUrls) : [];
 }
 
-/** Null if every machine that the names list has answered. */
+/** Null if every machine that the names list has answered with its report. */
 export function whyUnanswered(machines: readonly Sighting[]): string | null {
   const unresolved = machines.find(({ isUnresolved }) => isUnresolved);
   if (unresolved?.kind === 'silent') return unresolved.cause;
-  const silent = machines.filter(({ machine, isUnlisted }) => machine === undefined && !isUnlisted);
+  const silent = machines.filter(({ generation, isUnlisted }) => generation === undefined && !isUnlisted);
   return silent.length === 0 ? null : `no answer from ${silent.map(({ url }) => url).join(', ')}, which peers lists`;
 }

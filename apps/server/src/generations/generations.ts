@@ -177,7 +177,7 @@ export class Generations implements Attachment, Check {
       knownUrls: [...census.urls, ...(hasLeader ? leaderUrls : memberUrls)],
       followsAnswers: !hasLeader,
       // After a quick restart, no other cluster can have taken precedence.
-      isHurried: serving === null && Boolean(reportOf(this.#state, moment).tenure?.quorumSinceMs),
+      isHurried: serving === null && Boolean(reportOf(this.#state, moment).tenure.quorumSinceMs),
     });
     this.#step({ kind: 'survey-ended', sightings });
     this.#successors.noteSurvey(sightings, moment.position.clusterId);

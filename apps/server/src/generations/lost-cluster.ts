@@ -11,7 +11,7 @@
  */
 import { formatDuration, quorumSize } from '@understudy/membership';
 import { NOT_LISTED, UNKNOWN_MEMBERS, whyUnanswered } from './census.js';
-import { DEFAULT_LEASE_MS, type Decision, SETTLE_MS, type Situation, type Stalled, yieldTo } from './decision.js';
+import { type Decision, SETTLE_MS, type Situation, type Stalled, yieldTo } from './decision.js';
 import {
   claimOn,
   clusterOf,
@@ -20,7 +20,6 @@ import {
   hasQuorum,
   hasReplaced,
   isAskedToYield,
-  isPassive,
   type Machines,
 } from './machines.js';
 import type { GenerationReport, ReplacedCluster } from './report.js';
@@ -47,7 +46,7 @@ export function decideWithoutLeader(situation: Situation): Decision {
 
 /** The app may have been scaled down during the outage, so a request overrides a number that is only remembered. */
 function whyMinority({ all, expectedCopies }: Situation, isRequested: boolean): string | null {
-  const remembered = isRequested ? [] : all.map(({ copies = 0 }) => copies);
+  const remembered = isRequested ? [] : all.map(({ copies }) => copies);
   const total = Math.max(expectedCopies ?? 1, ...remembered);
   if (countOf(all) >= quorumSize(total)) return null;
   const [which, remedy] =
@@ -75,18 +74,13 @@ function whyNotLost(own: GenerationReport, all: Machines): string | null {
   return mayElect ? 'the voters are electing one' : null;
 }
 
-function replaceLost({ own, all, lostForMs, isAutomatic }: Situation): Decision {
-  const earlier = all.filter(isPassive);
-  const current = all.filter((one) => !isPassive(one));
-  const isSettled = lostForMs >= SETTLE_MS + (earlier.length > 0 ? DEFAULT_LEASE_MS : 0);
+function replaceLost({ own, all, lostForMs }: Situation): Decision {
+  const isSettled = lostForMs >= SETTLE_MS;
   const working = all.find(hasLeader);
   if (working !== undefined) return isSettled ? yieldTo(working) : lost(`this copy joins ${working.peerUrl}`);
 
-  const best = bestSurvivor(current);
-  const ahead = earlier.find(({ member }) => (member?.appliedIndex ?? 0) > (best.member?.logEnd?.index ?? 0));
-  // Temporary data does not outlast an upgrade, so waiting for one would save nothing.
-  if (ahead !== undefined && !isAutomatic) return lost(`${ahead.peerUrl} has the latest data; upgrade it first`);
-  const isNominated = current.every(({ nominee }) => nominee === own.processId);
+  const best = bestSurvivor(all);
+  const isNominated = all.every(({ nominee }) => nominee === own.processId);
   if (best !== own || !isNominated || !isSettled) {
     return { ...lost(`${best.peerUrl} starts a new generation when all copies agree`), nominee: best.processId };
   }

@@ -14,7 +14,7 @@ export function clusterOf({ clusterId }: GenerationReport, all: Machines): Machi
 }
 
 export function isAskedToYield(machine: GenerationReport, all: Machines): boolean {
-  return clusterOf(machine, all).some(({ mayYield }) => mayYield === true);
+  return clusterOf(machine, all).some(({ mayYield }) => mayYield);
 }
 
 /** A machine may have answered at several addresses. */
@@ -24,11 +24,6 @@ export function countOf(machines: Machines): number {
 
 export function hasLeader({ member }: GenerationReport): boolean {
   return Boolean(member?.leaderId);
-}
-
-/** Whether the machine runs a release without generations. */
-export function isPassive({ processId }: GenerationReport): boolean {
-  return processId === '';
 }
 
 /** What the cluster of `one` says about having replaced that of `other`. */
@@ -53,33 +48,10 @@ export function hasQuorum(cluster: Machines): boolean {
 }
 
 /** Null if the answer is this machine's own, or not from a machine of this deployment. */
-function otherMachineIn(answer: Sighting, own: GenerationReport): GenerationReport | null {
-  const other = answer.generation ?? ofEarlierRelease(answer);
-  if (other === null || other.processId === own.processId) return null;
+function otherMachineIn({ generation: other }: Sighting, own: GenerationReport): GenerationReport | null {
+  if (other === undefined || other.processId === own.processId) return null;
   const isRelated =
     other.clusterId === own.clusterId || other.replaced.some(({ clusterId }) => clusterId === own.clusterId);
-  const sharesName = isPassive(other) ? !answer.isUnlisted : other.names.some((name) => own.names.includes(name));
+  const sharesName = other.names.some((name) => own.names.includes(name));
   return isRelated || sharesName ? other : null;
-}
-
-/** Such a machine counts for its cluster's quorum, but neither nominates, starts a generation, nor yields. */
-function ofEarlierRelease(answer: Sighting): GenerationReport | null {
-  if (answer.machine === undefined) return null;
-  const { peerUrl, memberId: id = '' } = answer.machine;
-  const passive = { processId: '', names: [], replaced: [], nominee: null, isListed: false, isRequested: false };
-  const base = { ...passive, peerUrl, servingSinceMs: 0, isIdle: false, absentMs: {}, member: null };
-  if (answer.kind !== 'member') return { ...base, clusterId: answer.kind === 'remembers' ? answer.clusterId : null };
-  const { clusterId, leaderId, appliedIndex, members, revision = appliedIndex } = answer.report;
-  const voterSets = [members.filter(({ isLearner }) => !isLearner).map((voter) => voter.id)];
-  // A learner may still name a leader that has died.
-  const member = {
-    id,
-    leaderId: voterSets.flat().includes(id) ? leaderId : '',
-    voterSets,
-    appliedIndex,
-    revision,
-    canVote: true,
-    logEnd: null,
-  };
-  return { ...base, clusterId, member };
 }

@@ -8,6 +8,7 @@ export const MAX_REPORTED = 16;
 
 /** One answer of a survey. */
 export type Sighting = Answer & {
+  /** A machine that has only just opened its port has none yet. */
   readonly generation?: GenerationReport | undefined;
   /** The names of `join` do not list this address. */
   readonly isUnlisted?: boolean;
@@ -30,7 +31,7 @@ export interface ReplacedCluster extends Pick<GenerationChange, 'cause' | 'lost'
 }
 
 export interface GenerationReport {
-  /** Random for each process, since a cloned disk has all other ids. Empty for an earlier release. */
+  /** Random for each process, since a cloned disk has all other ids. */
   readonly processId: string;
   readonly peerUrl: string;
   /** Its `join`. Addresses are reused, also by other deployments. */
@@ -42,15 +43,14 @@ export interface GenerationReport {
   readonly replaced: readonly ReplacedCluster[];
   /** The wall-clock time at which this process began to serve its cluster; null if it has not yet. */
   readonly servingSinceMs: number | null;
-  /** Earlier releases report neither of these two. */
-  readonly tenure?: Tenure;
+  readonly tenure: Tenure;
   /** How many copies its cluster had when it last worked; 0 if that is unknown. */
-  readonly copies?: number;
+  readonly copies: number;
   /** The names list an address of its own. */
   readonly isListed: boolean;
   readonly isRequested: boolean;
-  /** The request lets its cluster give up its data to another. Earlier releases do not report it. */
-  readonly mayYield?: boolean | undefined;
+  /** The request lets its cluster give up its data to another. */
+  readonly mayYield: boolean;
   /** The process that may start the next generation. Set only after the leases of this machine's clients have expired. */
   readonly nominee: string | null;
   /** It has no data and no leases, does not serve, and is not about to start a generation. */
@@ -77,8 +77,8 @@ export function generationIn(header: unknown): GenerationReport | undefined {
   if (typeof header !== 'string') return undefined;
   try {
     const report = JSON.parse(header) as GenerationReport;
-    const { processId, names, replaced, member, absentMs, copies = 0, tenure } = report;
-    const numbers = [...Object.values(absentMs), copies, tenure?.createdAtMs ?? 0, tenure?.quorumSinceMs ?? 0];
+    const { processId, names, replaced, member, absentMs, copies, tenure } = report;
+    const numbers = [...Object.values(absentMs), copies, tenure.createdAtMs ?? 0, tenure.quorumSinceMs ?? 0];
     const texts = [processId, ...names, ...replaced.map(({ clusterId }) => clusterId)];
     const isMember = member === null || member.voterSets.every(Array.isArray);
     const isValid = texts.every((text) => typeof text === 'string') && numbers.every(Number.isFinite);

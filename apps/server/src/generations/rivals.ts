@@ -4,18 +4,9 @@
  * replaced, or on request. Both sides compute the same order. Pure.
  */
 import { type Decision, type Situation, type Withhold, yieldTo } from './decision.js';
-import {
-  claimOn,
-  clusterOf,
-  hasLeader,
-  hasQuorum,
-  hasReplaced,
-  isAskedToYield,
-  isPassive,
-  type Machines,
-} from './machines.js';
+import { claimOn, clusterOf, hasLeader, hasQuorum, hasReplaced, isAskedToYield, type Machines } from './machines.js';
 import type { GenerationReport } from './report.js';
-import { quorumSinceBeside, reportedBy, tenureOf } from './tenure.js';
+import { quorumSinceBeside, tenureOf } from './tenure.js';
 
 /** The revision of a store that was never written to. */
 const EMPTY_REVISION = 1;
@@ -44,7 +35,7 @@ export function checkRivals(situation: Situation, isLed: boolean): Decision | nu
 export function checkClones({ own, all, isAutomatic, needsRequest }: Situation): Decision | null {
   const clones = all.filter((other) => isClone(own, other));
   const winner = clones.find((other) => precedes(rankOfClone(other), rankOfClone(own)));
-  const isInService = reportedBy(own).quorumSinceMs !== null;
+  const isInService = own.tenure.quorumSinceMs !== null;
   if (winner === undefined) return prevail(clones, isInService);
   // A clone that was ahead has writes of its own, even after the other has caught up with its revision.
   const isDispensable =
@@ -92,14 +83,13 @@ function awaitSuccessor(own: GenerationReport, all: Machines): Withhold | null {
 }
 
 export function awaitRequest(winner: GenerationReport, isSuccessor = false): Withhold {
-  const why = isPassive(winner) ? 'runs an earlier release and cannot yield' : 'takes precedence';
   const caution = isSuccessor ? ', but lacks all writes since this cluster replaced it' : '';
   const advice =
     'to join it and give up the data of this one, call cluster.recover({ yield: true }) here; to keep this one, restart the copies of the other without their data';
   return {
     kind: 'withhold',
     needsRequest: true,
-    reason: `peers leads to a second cluster, at ${winner.peerUrl}, which ${why}${caution}; ${advice}`,
+    reason: `peers leads to a second cluster, at ${winner.peerUrl}, which takes precedence${caution}; ${advice}`,
   };
 }
 
@@ -120,15 +110,13 @@ function rankOfCluster(one: GenerationReport, other: GenerationReport, all: Mach
     hasLeader(other) &&
     !isEmpty(other, all) &&
     quorumSinceBeside(other, one, all) === null;
-  const cannotYield =
-    clusterOf(one, all).every((machine) => machine.member === null || isPassive(machine)) && hasLeader(one);
-  return [cannotYield, !isUnused, seniority(quorumSinceMs), isSuccessor, seniority(createdAtMs), one.clusterId ?? ''];
+  return [!isUnused, seniority(quorumSinceMs), isSuccessor, seniority(createdAtMs), one.clusterId ?? ''];
 }
 
 /** Revisions decide only between clones of which neither is in service. */
 function rankOfClone(machine: GenerationReport): Rank {
-  const { member, processId } = machine;
-  return [seniority(reportedBy(machine).quorumSinceMs), revisionOf(machine), member?.logEnd?.term ?? 0, processId];
+  const { member, processId, tenure } = machine;
+  return [seniority(tenure.quorumSinceMs), revisionOf(machine), member?.logEnd?.term ?? 0, processId];
 }
 
 function precedes(one: Rank, other: Rank): boolean {

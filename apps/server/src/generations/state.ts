@@ -124,9 +124,9 @@ export function reportOf(state: State, { position, wallMs, leases, isRequested, 
     tenure: tenureAt(state.tenure, clusterId, wallMs, settings),
     copies: Math.max(state.copies, position?.voters ?? 0),
     isListed: state.isListed,
-    // A copy of an earlier release would yield on any request.
+    // A request that this machine refuses must not count on the others.
     isRequested: isRequested && (mayYield || whyOnlyYieldHelps(state.decision) === null),
-    mayYield,
+    mayYield: mayYield === true,
     nominee,
     isIdle: isUnused && isStalled && nominee !== settings.processId,
     absentMs: state.census.absentMs,

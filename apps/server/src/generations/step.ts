@@ -163,14 +163,13 @@ function learn(state: State, moment: Placed, sightings: readonly Sighting[], sin
     goneAfterMs: settings.goneAfterMs,
     nominee: nomineeOf(state),
   });
-  return { ...state, replaced, census, copies: Math.max(...cluster.map(({ copies = 0 }) => copies)) };
+  return { ...state, replaced, census, copies: Math.max(...cluster.map(({ copies }) => copies)) };
 }
 
 /** Only the leader lowers the number: another machine may have been cut off without knowing it yet. */
 function recount(state: State, position: Position, cluster: Machines): Pick<State, 'copies' | 'needsRecount'> {
   const counted = Math.max(countOf(cluster), position.voters);
-  if (leads(position))
-    return { copies: counted, needsRecount: cluster.some(({ copies = counted }) => copies !== counted) };
+  if (leads(position)) return { copies: counted, needsRecount: cluster.some(({ copies }) => copies !== counted) };
   return { copies: Math.max(counted, cluster.find(leads)?.copies ?? state.copies), needsRecount: false };
 }
 

@@ -3,7 +3,7 @@
  * So elections, quick restarts and rollouts do not interrupt it: machines store the tenure, and pass it to newcomers. Pure.
  */
 import { DEFAULT_LEASE_MS, type Policy } from './decision.js';
-import { clusterOf, hasLeader, isPassive, type Machines } from './machines.js';
+import { clusterOf, type Machines } from './machines.js';
 import type { GenerationReport, Tenure } from './report.js';
 
 export interface OwnTenure extends Tenure {
@@ -31,7 +31,9 @@ export function tenureAt(own: OwnTenure | null, clusterId: string | null, wallMs
 
 /** The tenure of this machine's cluster. Other standbys are no witnesses, since they notice the loss of a leader late. */
 export function tenureOf(machine: GenerationReport, all: Machines): Tenure {
-  const tenures = [machine, ...clusterOf(machine, all).filter(({ member }) => member !== null)].map(reportedBy);
+  const tenures = [machine, ...clusterOf(machine, all).filter(({ member }) => member !== null)].map(
+    ({ tenure }) => tenure,
+  );
   return {
     createdAtMs: earliest(tenures.map(({ createdAtMs }) => createdAtMs)),
     quorumSinceMs: earliest(tenures.map(({ quorumSinceMs }) => quorumSinceMs)),
@@ -57,12 +59,6 @@ function commonRestart(tenures: readonly Tenure[]): Tenure['restart'] {
     fromMs: Math.max(...restarts.map(({ fromMs }) => fromMs)),
     toMs: earliest(restarts.map(({ toMs }) => toMs)),
   };
-}
-
-/** An earlier release knows only since when its process serves. */
-export function reportedBy(machine: GenerationReport): Tenure {
-  const isKnown = hasLeader(machine) && !isPassive(machine);
-  return machine.tenure ?? { createdAtMs: null, quorumSinceMs: isKnown ? machine.servingSinceMs : null };
 }
 
 function earliest(times: readonly (number | null)[]): number | null {

@@ -1,13 +1,12 @@
 /** The other members as a repair sees them: which of them are healthy, and which states they can read records from. */
 
 import { formatId } from '@understudy/cluster/internal/tables';
-import { MemberReport, ObserverService, ReportRequest } from '@understudy/protocol';
+import { type MemberReport, ObserverService, ReportRequest } from '@understudy/protocol';
 import type { RepairPeer } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
-import { isOfEarlierRelease } from '../status/compat/earlier-peers.js';
 import { remoteRecords } from './record-transfer.js';
 
 /** The cluster version from which members ask each other for records. */
@@ -39,10 +38,7 @@ export class RepairPeers {
     return Math.max(0, ...[...this.#reports.values()].map((report) => report?.usedBytes ?? 0));
   }
 
-  /**
-   * Asks all other members, and returns the healthy ones. An earlier release cannot tell, and counts as healthy: a
-   * snapshot from it is verified when it arrives. Never rejects.
-   */
+  /** Asks all other members, and returns the healthy ones. Never rejects. */
   async survey(): Promise<number[]> {
     const ids = this.#host.peerIds();
     this.#reports = new Map(await Promise.all(ids.map(async (id) => [id, await this.#ask(id)] as const)));
@@ -71,8 +67,8 @@ export class RepairPeers {
         peerTimeoutMs(this.#member.config, REPORT_TIMEOUT_MS),
       );
       return report ?? null;
-    } catch (error) {
-      return isOfEarlierRelease(error) ? MemberReport.create() : null;
+    } catch {
+      return null;
     }
   }
 }

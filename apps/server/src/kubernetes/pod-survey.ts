@@ -13,7 +13,7 @@ export async function surveyPods(pod: StatefulSetConfig, urls: readonly string[]
 export function ifOwnAnswer(answer: Answer): Answer {
   const { url, machine } = answer;
   if ('cause' in answer || machine?.peerUrl === url) return answer;
-  return { url, kind: 'unsure', cause: `its name leads to ${machine?.peerUrl ?? 'a machine of an earlier release'}` };
+  return { url, kind: 'unsure', cause: `its name leads to ${machine?.peerUrl ?? 'an unknown machine'}` };
 }
 
 /** Null if the answer names no cluster. */

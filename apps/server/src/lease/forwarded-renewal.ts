@@ -1,7 +1,7 @@
 /**
- * LeaseKeepAlive between members: etcd's messages with one optional field, a packed list of sfixed64. In a request it holds
- * lease ids, in the response one outcome for each. A leader that does not know the field skips it, and answers for lease
- * 0, which never exists. Clients cannot set the field, since their requests are never forwarded as bytes.
+ * LeaseKeepAlive between members: etcd's messages with one more field, a packed list of sfixed64. In a request it holds
+ * lease ids, in the response one outcome for each. Clients cannot set the field, since their requests are never forwarded
+ * as bytes.
  */
 import {
   type LeaseKeepAliveRequest,
@@ -22,7 +22,7 @@ export const Outcome = {
   corrupt: -2,
 } as const;
 
-export type WithBatch<Message> = Message & { readonly batch?: BigInt64Array };
+export type WithBatch<Message> = Message & { readonly batch: BigInt64Array };
 
 /** Far from the numbers that etcd may add. */
 const BATCH_FIELD = 1000;
@@ -44,11 +44,9 @@ function withBatch<Message extends object>(type: MessageType<Message>) {
   return {
     encode(message: WithBatch<Message>): Uint8Array {
       type.encodeInto(message, writer);
-      if (message.batch !== undefined) {
-        writer.reserve(MAX_TAG_AND_LENGTH_BYTES + message.batch.byteLength);
-        writer.varint32((BATCH_FIELD << 3) | LENGTH_DELIMITED);
-        writer.bytes(pack(message.batch));
-      }
+      writer.reserve(MAX_TAG_AND_LENGTH_BYTES + message.batch.byteLength);
+      writer.varint32((BATCH_FIELD << 3) | LENGTH_DELIMITED);
+      writer.bytes(pack(message.batch));
       return writer.take();
     },
     decode(bytes: Uint8Array): WithBatch<Message> {
@@ -57,7 +55,7 @@ function withBatch<Message extends object>(type: MessageType<Message>) {
         if (number === BATCH_FIELD && typeof value !== 'bigint')
           return Object.assign(message, { batch: unpack(value) });
       }
-      return message;
+      return Object.assign(message, { batch: new BigInt64Array() });
     },
   };
 }

@@ -52,11 +52,7 @@ export function addLeaseService(
   const { unapplied } = leader;
   const deps = { member, checkpoints, unapplied };
   const renewals = new RenewalQueue(deps, leader);
-  leader.add(
-    FORWARDED_RENEWAL,
-    ({ id, batch }, { signal }) => (batch === undefined ? renewals.renew(id, signal) : renewBatch(deps, batch)),
-    idempotent,
-  );
+  leader.add(FORWARDED_RENEWAL, ({ batch }) => renewBatch(deps, batch), idempotent);
   const timeToLive = leader.add(
     methods.leaseTimeToLive,
     // Its keys may be about to be deleted.

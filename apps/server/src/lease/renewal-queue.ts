@@ -41,8 +41,6 @@ export class RenewalQueue {
   #isScheduled = false;
   /** Runs while any renewal is open. */
   #sweeper: NodeJS.Timeout | undefined;
-  /** The last term whose leader ignored a batch. A leader cannot change its release within a term. */
-  #unbatchedTerm: number | null = null;
 
   constructor(deps: RenewalDeps, calls: LeaderCalls) {
     this.#deps = deps;
@@ -88,8 +86,7 @@ export class RenewalQueue {
       renewal.term = term;
       if (renewals.push(renewal) === MAX_BATCH_RENEWALS) break;
     }
-    if (term === this.#unbatchedTerm) this.#sendEach(renewals, term);
-    else if (renewals.length > 0) void this.#sendBatch(renewals, term);
+    if (renewals.length > 0) void this.#sendBatch(renewals, term);
     this.#schedule();
   }
 
@@ -99,11 +96,6 @@ export class RenewalQueue {
     this.#batchesInFlight += 1;
     try {
       const { header, batch } = await this.#askLeader(BigInt64Array.from(positions.keys()));
-      if (batch === undefined) {
-        this.#unbatchedTerm = term;
-        this.#sendEach(renewals, term);
-        return;
-      }
       for (const renewal of renewals) {
         const ttl = Number(batch[positions.get(renewal.id) as number]);
         if (ttl >= Outcome.gone) this.#answer(renewal, { header, id: renewal.id, ttl });
@@ -122,16 +114,6 @@ export class RenewalQueue {
     if (member.node.isLeader) return renewBatch(this.#deps, batch);
     if (member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
     return this.#calls.ask(member.node.leader, FORWARDED_RENEWAL, { id: 0n, batch }, leaderWaitMs(member));
-  }
-
-  #sendEach(renewals: readonly Renewal[], term: number): void {
-    for (const renewal of renewals) {
-      const { id, signal } = renewal;
-      this.#calls.call(FORWARDED_RENEWAL, { id }, { raw: null, timeoutMs: undefined, signal }).then(
-        (response) => this.#answer(renewal, response),
-        (error: unknown) => this.#retryOrFail(renewal, term, error),
-      );
-    }
   }
 
   #answer(renewal: Renewal, response: LeaseKeepAliveResponse): void {

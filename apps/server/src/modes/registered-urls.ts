@@ -9,7 +9,7 @@ import { readText, writeDurably } from '@understudy/store/internal';
 import type { Config } from '../config/config.js';
 import { usesTls } from '../net/address-kinds.js';
 
-/** This empty file exists once the machine has published only client URLs with TLS. Earlier releases ignore it. */
+/** This empty file exists once the machine has published only client URLs with TLS. */
 const CLIENT_TLS_FILE = 'client-tls';
 
 /** Returns `config` itself, unless the machine must keep plain URLs where the defaults now have TLS. */

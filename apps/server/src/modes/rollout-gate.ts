@@ -4,7 +4,7 @@
  * ready machines only, and the failure of one must not take the others away from them.
  */
 
-import { type Dial, fetchAnswer, memoryInHeaders } from '@understudy/cluster/internal/peers';
+import { type Dial, fetchAnswer } from '@understudy/cluster/internal/peers';
 import { type ClusterReport, formatId } from '@understudy/cluster/internal/tables';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import { ROLLOUT_PATH } from '../peers/peer-routes.js';
@@ -64,8 +64,6 @@ export class RolloutGate {
       const answer = await fetchAnswer(question, { timeoutMs, dial: dial() }).catch(() => null);
       const { waitsFor } = (answer?.json ?? {}) as { waitsFor?: unknown };
       if (waitsFor === null || typeof waitsFor === 'string') return waitsFor;
-      // A leader of an earlier release does not know the question, and the rollout may be the one that replaces it.
-      if (answer?.status === 404 && memoryInHeaders(answer.headers) === null) return null;
     }
     return 'no leader has said whether a voter may stop';
   }

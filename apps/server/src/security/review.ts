@@ -89,12 +89,9 @@ function isMember({ subject }: ReviewedMachine): boolean {
   return 'id' in subject;
 }
 
-/**
- * A standby forwards an unverified caller without a certificate, so voters that require one refuse that caller.
- * Standbys of earlier releases, which do not report, present their own.
- */
+/** A standby forwards an unverified caller without a certificate, so voters that require one refuse that caller. */
 function isShielded(machine: ReviewedMachine, { voters }: Baseline): boolean {
-  if (isMember(machine) || machine.report === undefined) return false;
+  if (isMember(machine)) return false;
   return voters.every(({ client }) => client.hasTls && protectionOf(client) === 'mutual-tls');
 }
 

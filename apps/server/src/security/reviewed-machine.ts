@@ -7,7 +7,7 @@ import { listensLocally, usesTls } from '../net/address-kinds.js';
 export interface ReviewedMachine {
   readonly subject: NonNullable<Parameters<typeof problemOf>[1]>;
   readonly role: MemberView['role'] | 'standby' | 'standby-only';
-  /** Undefined if the machine has not reported, as one of an earlier release never does. */
+  /** Undefined if the machine has not reported yet. */
   readonly report: MachineSecurity | undefined;
   /** Its ports, without `localUrls`. */
   readonly client: PortSecurity;

@@ -14,7 +14,6 @@ import { AnswerStream } from '../dispatch/answer-stream.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { maySeeClients, reportWithoutClients } from './client-visibility.js';
-import { explainMissingWhatIf } from './compat/earlier-peers.js';
 import { Feed } from './feed.js';
 import { serveObserver } from './observe-stream.js';
 import { LeaderState } from './state/leader-state.js';
@@ -60,7 +59,7 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
     await leadership.confirm();
     return whatIf(deps, request, disks);
   });
-  table.add(methods.whatIf, (request, call) => forecast(request, call).catch(explainMissingWhatIf));
+  table.add(methods.whatIf, forecast);
   table.add(methods.whoAmI, (_request, call) => whoAmI(deps, call));
 }
 

@@ -10,7 +10,7 @@ import { down, leader, type More, sightingOf, since, standby, urlOf, voter } fro
 
 const clone = (host: string, more: More = {}, revision = 5) =>
   leader(host, { clusterId: 'old', ...more }, { id: 'x', leaderId: 'x', voterSets: [['x']], revision });
-const released = (host: string, leaderId = ''): Answer => {
+const answerOf = (host: string, leaderId = ''): Answer => {
   const view = {
     name: '',
     peerUrls: [],
@@ -63,6 +63,7 @@ describe('without a leader', () => {
     ['nor is one that was listed recently', [absent(29_999), B], waits(/not listed it for 30s/)],
     ['after that time it is', [absent(30_000), B], RECOVERS],
     ['a starting machine may have data', [A, B, standby('c', { clusterId: null })], waits(/starting/)],
+    ['so may one that has no report yet', [A, answerOf('b')], waits(/no answer from .*b\.test/)],
     ['a load balancer hides machines', [voter('a', {}, { isListed: false })], waits(/load balancer/)],
     ['a minority of the expected copies waits', [A, B], waits(/needs 3 of the 4 .*expected/), { expectedCopies: 4 }],
     ['also on request', [voter('a', {}, ASKS)], waits(/lower expectedCopies/), { expectedCopies: 3 }],
@@ -103,15 +104,6 @@ describe('without a leader', () => {
     ['a plain request gives up no data to it', [voter('a', {}, ASKS), leader('d')], waits(/yield: true/), MANUAL],
     ['a request to yield does', [voter('a', {}, YIELDS), leader('d')], yieldsTo('d'), MANUAL],
     ['another deployment at a reused address is ignored', [A, leader('d', { names: ['other'] })], RECOVERS],
-    ['a voter of an earlier release counts', [A, released('b')], waits(/electing/)],
-    ['its leases get time to expire', [standby('a'), released('b')], nominates('a')],
-    ['then it is left behind', [standby('a'), released('b')], STARTS_EMPTY, { lostForMs: 12_000 }],
-    [
-      'but not if an upgrade can save its data',
-      [standby('a', { isRequested: true }), released('b')],
-      waits(/upgrade/),
-      MANUAL,
-    ],
   ]);
 });
 
@@ -157,11 +149,6 @@ describe('with a leader', () => {
       withholds(/has to yield/),
     ],
     [
-      'a release that cannot yield stops the other cluster',
-      [leader('a', NEW), released('b', 'b')],
-      withholds(/earlier release/),
-    ],
-    [
       'replaced data waits for the voters of its successor',
       [old('a', RETURNED), standby('b', { clusterId: 'new', ...SUCCEEDS, ...since(null, 2) })],
       withholds(/was replaced/),
@@ -178,7 +165,7 @@ describe('with a leader', () => {
 });
 
 describe('beside a leader that it does not follow', () => {
-  const LEADER = { ...released('b', 'b'), generation: voter('b', { leaderId: 'b' }) };
+  const LEADER = { ...answerOf('b', 'b'), generation: voter('b', { leaderId: 'b' }) };
   const ASKS = { kind: 'withhold', needsRequest: true } as const;
   const LONG = { strandedForMs: 15_000 };
   table([

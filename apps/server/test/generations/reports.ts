@@ -5,10 +5,14 @@ export type More = Partial<GenerationReport>;
 
 export const urlOf = (host: string): string => `http://${host}.test:1`;
 export const down = (host: string): Sighting => ({ url: urlOf(host), kind: 'silent', cause: 'refused' });
-export const standby = (host: string, more: More = {}): GenerationReport => ({
-  ...{ processId: host, peerUrl: urlOf(host), names: ['app'], clusterId: 'old', member: null, replaced: [] },
-  ...{ servingSinceMs: 1, isListed: true, isRequested: false, nominee: 'a', isIdle: false, absentMs: {}, ...more },
-});
+export function standby(host: string, more: More = {}): GenerationReport {
+  const { member = null, servingSinceMs = 1 } = more;
+  return {
+    ...{ processId: host, peerUrl: urlOf(host), names: ['app'], clusterId: 'old', member, replaced: [], copies: 0 },
+    ...{ servingSinceMs, tenure: { createdAtMs: null, quorumSinceMs: member?.leaderId ? servingSinceMs : null } },
+    ...{ isListed: true, isRequested: false, mayYield: false, nominee: 'a', isIdle: false, absentMs: {}, ...more },
+  };
+}
 const POSITION = { leaderId: '', voterSets: [[...'abc']], canVote: true, appliedIndex: 9, revision: 5 };
 export const voter = (host: string, position: Partial<MemberPosition> = {}, more: More = {}) =>
   standby(host, { member: { ...POSITION, id: host, logEnd: { term: 2, index: 9 }, ...position }, ...more });

@@ -16,7 +16,7 @@ import { FORWARDED_RENEWAL } from '../../src/lease/forwarded-renewal.js';
 import { openMemoryMvcc } from '../memory-mvcc.js';
 import { RenewalMember } from './renewal-member.js';
 
-const { leaseKeepAlive, leaseTimeToLive } = LeaseService.methods;
+const { leaseTimeToLive } = LeaseService.methods;
 const LEASE = 7n;
 const TTL = 10;
 const OTHER = -(2n ** 63n);
@@ -173,30 +173,6 @@ describe('a follower', () => {
     Object.assign(follower.node, { term: 3, leader: 3 });
     await pass(300);
     expect(answers).toEqual([TTL]);
-  });
-
-  it('forwards renewals one by one for the term of a leader that ignores batches', async () => {
-    const asked: bigint[] = [];
-    leader.calls.add(leaseKeepAlive, async ({ id }) => {
-      asked.push(id);
-      return leaseKeepAlive.output.create({ id, ttl: Number(id) });
-    });
-    for (const term of [2, 2, 3]) {
-      follower.node.term = term;
-      const { answers } = follower.renew([5n, 6n]);
-      await pass();
-      expect(answers).toEqual([5, 6]);
-    }
-    expect(asked).toEqual([0n, 5n, 6n, 5n, 6n, 0n, 5n, 6n]);
-  });
-
-  it('that sends no batches gets a final answer', async () => {
-    leader.commit(commands.leaseGrant, { id: 8n, ttl: 20 });
-    const asked = follower.calls.ask(1, leaseKeepAlive, { id: 8n }, 1000);
-    await pass();
-    leader.apply();
-    await pass();
-    expect(await asked).toMatchObject({ id: 8n, ttl: 20 });
   });
 });
 

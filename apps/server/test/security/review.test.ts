@@ -57,11 +57,6 @@ it.each<[string, Fields[], string[]]>([
     [],
   ],
   [
-    'a standby of an earlier release without TLS',
-    [{}, { role: 'standby', report: undefined, client: PLAIN }],
-    ['n2 admits-more'],
-  ],
-  [
     'a voter without the secret',
     [{ peer: PLAIN, ...reporting({ hasSecret: true }) }, { peer: PLAIN }],
     ['n2 admits-more'],

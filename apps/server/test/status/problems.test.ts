@@ -21,7 +21,7 @@ it('merges the problems of the leader, of reports and of backups, each once and 
 });
 
 it('is degraded by a critical problem of an unknown kind, unless the report is outdated', () => {
-  const problems = { items: [{ ...problemOf('other', N2), code: 'of-a-later-release', severity: 'critical' }] };
+  const problems = { items: [{ ...problemOf('disk-slow', N2), code: 'of-a-later-release', severity: 'critical' }] };
   const conditionAt = (ageMs: number) => stateWith({ reports: [MemberReport.create({ problems, ageMs })] }).condition;
   expect([conditionAt(0), conditionAt(60_000)]).toEqual(['degraded', 'healthy']);
 });

@@ -60,7 +60,7 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
     const warning = `${found.foreign.name} cannot be shown to be of this cluster's history: a copy of its disks may have written it, or its disks were set back. Backups continue in a new timeline; timeline ${number} keeps the state of revision ${lastRevision(backups)}`;
     return startTimeline(deps, owner, timelines, warning);
   }
-  // A lifecycle rule may have expired it, and earlier releases find a timeline only by its marker.
+  // A lifecycle rule may have expired it, and other writers see by the marker that the number is taken.
   if (!hasMarker) await putMarker(archive, timelineName(timeline), signal);
   if (!isRecorded) await source.ledger?.move(locationOf(deps, timeline));
   return { timeline, head: found.head, backups, newestTimeline: Math.max(number, timelines.at(-1)?.number ?? 0) };

@@ -304,7 +304,7 @@ export class EndpointPool {
       }
       this.deps.onChange();
     } catch {
-      // A member of an earlier release does not tell. Calls fail with its refusal.
+      // The learner does not tell, as one of etcd never does. Calls fail with its refusal.
     }
   }
 

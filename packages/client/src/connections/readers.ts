@@ -1,6 +1,6 @@
 // Chooses among the endpoints that do not vote, and keeps asking a voter which readers the cluster has. An endpoint that
-// fails is suspended until it answers a probe. One that refuses a kind of read, as a plain learner or an earlier release
-// does, gets no more of that kind on its connection.
+// fails is suspended until it answers a probe. One that refuses a kind of read, as a plain learner does,
+// gets no more of that kind on its connection.
 import { KVService, LadderService, RangeRequest, RpcError, StatusCode } from '@understudy/protocol';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import type { FailureHint } from '../contracts/retry-policy.js';

@@ -12,7 +12,7 @@ import { Channel } from './channel.js';
 
 export const STANDBY_PATH = '/v1/standby';
 
-/** An earlier release reports no version, or no commands. */
+/** What a standby reports about its app. */
 export interface StandbyCode {
   readonly appVersion?: number | undefined;
   readonly commands?: AppCode['commands'];

@@ -27,10 +27,7 @@ export type PolicyPreview =
   | { readonly ok: true; readonly settings: PolicySettings; readonly policy: Policy }
   | { readonly ok: false; readonly text: string };
 
-/**
- * `spareLearners` is stored as null if it is on, and not at all if it is off. A leader of an earlier release keeps an
- * unknown field that is null. With any other value, it would refuse every change of the policy.
- */
+/** `spareLearners` is stored as null if it is on, and not at all if it is off. */
 export function storedSettings({ spareLearners, ...settings }: Partial<SparePolicy>): PolicySettings {
   return { ...settings, ...(spareLearners && { spareLearners: null }) };
 }

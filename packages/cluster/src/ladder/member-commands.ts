@@ -236,7 +236,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
 
   /**
    * A machine at a member's peer URLs is no standby. Applying an addition ends its registration. Applying an update must
-   * not, since the tables would then differ from those of earlier releases.
+   * not, since stored entries would then replay with another result.
    */
   async #forgetStandbyAt(peerUrls: readonly string[], call: Call): Promise<void> {
     const { member } = this.#deps;

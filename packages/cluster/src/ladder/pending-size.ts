@@ -3,7 +3,7 @@
  * as pending before the command's entry. Whoever leads afterwards applies it if that entry took effect, and drops it
  * otherwise. Pure.
  *
- * The record is the name of a policy field whose value is null, since earlier releases store such a field and ignore it.
+ * The record is stored as the name of a policy field whose value is null.
  */
 import type { SizingCommand } from '@understudy/membership/internal';
 import type { SetPolicy } from '../records/ladder-requests.js';
@@ -19,7 +19,7 @@ export interface PendingSize {
 }
 
 interface StoredSize extends PendingSize {
-  /** The record is void under any other version of the policy: a leader of an earlier release has changed it since. */
+  /** The record is void under any other version of the policy, which a stored state of 0.1.0 may have. */
   readonly version: number;
 }
 

@@ -20,7 +20,7 @@ import type { MemberTable } from '../tables/member-table.js';
 
 type Changes = ConfChange['changes'];
 
-/** Members of earlier releases would ignore the mark `unwanted`. */
+/** The cluster version that has the mark `unwanted`. */
 const UNWANTED_SINCE = 4;
 
 export function plannedChange(action: ConfigAction, tables: ClusterTables, idAndClock: IdAndClock): ConfChange {

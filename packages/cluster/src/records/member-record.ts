@@ -18,11 +18,11 @@ export interface MemberTriggers {
 export interface ProtocolRange {
   readonly min: number;
   readonly max: number;
-  /** The version of the host's client API. Absent if its release did not publish that yet. */
+  /** The version of the host's client API. A stored record may lack it. */
   readonly api?: string;
-  /** The version of the host's package. Absent from 0.1.0. */
+  /** The version of the host's package. Absent from a record that 0.1.0 has published. */
   readonly release?: string;
-  /** Absent before version 3. It is in this field because earlier releases store the field whole. */
+  /** Absent from a record that was published before version 3. */
   readonly versions?: MemberVersions;
   /** The app that a replica runs. */
   readonly app?: PublishedApp;
@@ -68,7 +68,7 @@ export interface MemberRecord {
   readonly id: number;
   /** Empty until the member has started and published itself. */
   readonly name: string;
-  /** The name that an operator added it under, which is shown while `name` is empty. Earlier releases only store it. */
+  /** The name that an operator added it under, which is shown while `name` is empty. */
   readonly addedAs?: string;
   readonly peerUrls: readonly string[];
   /** Empty until published. */

@@ -11,11 +11,11 @@ export interface MemberView {
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
   readonly directoryId: string;
-  /** The member's last published incarnation; absent in reports of earlier releases. */
+  /** The member's last published incarnation; a stored report may lack it. */
   readonly life?: Incarnation | null;
   /** The registration of the standby that was activated as this member; empty if it was not a standby. */
   readonly registration: string;
-  /** Who promotes this learner. Absent for voters, and in reports of earlier releases. */
+  /** Who promotes this learner. Absent for voters; a stored report may lack it. */
   readonly promotion?: MemberPromotion;
 }
 

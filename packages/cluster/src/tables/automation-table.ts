@@ -55,7 +55,7 @@ export class AutomationTable {
   #silences: readonly Silence[] = [];
   /** Oldest first. */
   #removals: readonly AutomaticRemoval[] = [];
-  /** 0 until it is raised to 3: earlier releases do not know the row. */
+  /** 0 until it is raised to 3, since lower versions have no such row. */
   #version = 0;
   /** Rows that differ from the database. */
   #dirty = new Set<Row>();

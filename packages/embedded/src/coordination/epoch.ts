@@ -4,7 +4,6 @@
  */
 import { compare, op } from '@understudy/client';
 import { type Context, REPEATABLE } from './context.js';
-import { olderCopyTakesLocks } from './older-copies.js';
 
 export interface Epoch {
   readonly base: number;
@@ -41,8 +40,7 @@ export async function currentEpoch(context: Context, floor: number, signal: Abor
     const isSameCluster = epoch !== undefined && (last?.clusterId ?? clusterId) === clusterId;
     const isUsable = isSameCluster && base + revision >= floor;
     if (isUsable && last?.raftTerm === raftTerm) return { base, clusterId, raftTerm };
-    const mustStay = isUsable && (await olderCopyTakesLocks(context, signal));
-    const next = mustStay ? base : Math.max(base, floor, clockToken() - revision);
+    const next = Math.max(base, floor, clockToken() - revision);
     await keys.txn(
       {
         compare: [compare.modRevision(EPOCH_KEY, '=', epoch?.modRevision ?? 0)],

@@ -8,7 +8,7 @@ import type { ClientError, LeaseKeeper } from '@understudy/client';
 import { atMost, linkSignals, unlessAborted } from '@understudy/waiting';
 import { type Context, REPEATABLE } from './context.js';
 import type { Epoch } from './epoch.js';
-import { newLeaseId } from './older-copies.js';
+import { newLeaseId } from './lease-id.js';
 import type { Tokens } from './tokens.js';
 
 export interface Lease {

@@ -4,7 +4,7 @@
  */
 import cluster from 'node:cluster';
 import { createHash } from 'node:crypto';
-import { accessSync, constants, existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { accessSync, constants, readdirSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { threadId } from 'node:worker_threads';
@@ -43,21 +43,17 @@ export function chooseFolder(app: AppProcess, options: MemberOptions, instance: 
   const parent = parentFolder(app, options);
   const family = [hostname(), app.pid, threadId];
   const { peers, secret, previousSecret, host, dir, port, expectedCopies, clientUrl } = options;
-  // Workers of the first release compute this name too, so its ingredients and their order must stay.
-  const released = { peers, secret: previousSecret ?? secret, host, dir, port, expectedCopies, clientUrl };
-  const pathFor = (cwd: string) => join(parent, `understudy-${digest([[...family, cwd], released, instance])}`);
-  if (!app.isWorker) return new MemberFolder(pathFor(app.cwd));
+  // Workers of other releases compute this name too, so its ingredients and their order must stay.
+  const ingredients = { peers, secret: previousSecret ?? secret, host, dir, port, expectedCopies, clientUrl };
+  const path = join(parent, `understudy-${digest([[...family, app.cwd], ingredients, instance])}`);
+  if (!app.isWorker) return new MemberFolder(path);
 
   const owner = digest([family, app.name, peers.length === 0 ? null : port, host, dir, instance]);
-  const at = (path: string) => new MemberFolder(path, owner);
+  const at = (where: string) => new MemberFolder(where, owner);
   const marked = folderPaths(parent)
     .map(at)
     .find((folder) => folder.marks().includes(owner));
-  if (marked !== undefined) return marked;
-  // The first release marks no folder. Without a port or a directory, such a folder may be that of another app.
-  const cwds = [app.cwd, ...(peers.length > 0 || dir !== undefined ? workingDirectories() : [])];
-  const unmarked = cwds.map(pathFor).find((path) => existsSync(path) && at(path).marks().length === 0);
-  return at(unmarked ?? pathFor(app.cwd));
+  return marked ?? at(path);
 }
 
 /** The folders of all members, running or not. */
@@ -78,19 +74,6 @@ function canWrite(path: string): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT' && canWrite(dirname(path));
   }
-}
-
-/** Those of this user's processes on Linux; none elsewhere. */
-function workingDirectories(): Set<string> {
-  const found = new Set<string>();
-  for (const entry of namesIn('/proc')) {
-    try {
-      found.add(readlinkSync(`/proc/${entry}/cwd`));
-    } catch {
-      // It is not a process, or belongs to another user.
-    }
-  }
-  return found;
 }
 
 function namesIn(folder: string): string[] {

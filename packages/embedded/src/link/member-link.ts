@@ -54,7 +54,6 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
   #forGood = false;
   /** The calls of `recover` that wait. */
   readonly #recoveries = new Set<Recovery>();
-  #canRecover = false;
   /** The member has said that it exits in order to be started again. */
   #restarts = false;
 
@@ -161,7 +160,6 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
   #greet(socket: Socket): Promise<Attachment | null> {
     const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
     this.#socket = socket;
-    this.#canRecover = false;
     this.#send({ type: 'attach', options: this.#options, build: this.#build });
     for (const [id, ttlSeconds] of this.#leases) this.noteLease(id, ttlSeconds);
     if (this.#leaving.signal.aborted) this.#send({ type: 'leave', forGood: this.#forGood });
@@ -179,7 +177,6 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
         else {
           heard();
           this.#restarts = message.restarts === true;
-          this.#canRecover = message.canRecover === true;
           // This may be another member than the one that got the request.
           if (this.#recoveries.size > 0) this.#sendRecovery();
           this.#setStatus(message.status);
@@ -216,7 +213,7 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
 
   #sendRecovery(): void {
     const mayYield = [...this.#recoveries].some((each) => each.mayYield);
-    if (this.#canRecover) this.#send({ type: 'recover', isRequested: this.#recoveries.size > 0, mayYield });
+    this.#send({ type: 'recover', isRequested: this.#recoveries.size > 0, mayYield });
   }
 
   #refuseRecovery(reason: string): void {

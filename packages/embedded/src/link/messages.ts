@@ -1,6 +1,6 @@
 /**
  * What an app and its member say to each other beside the calls of the client: one JSON message a line. The two may be of
- * different releases, and the first release misreads unknown types of messages, so add optional fields instead.
+ * different releases, and 0.2.0 misreads unknown types of messages, so add optional fields instead.
  */
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -10,18 +10,20 @@ import type { ClusterStatus } from '../contracts/status.js';
 
 export type AppMessage =
   /** The first one starts the server. */
-  | { readonly type: 'attach'; readonly options: MemberOptions; readonly build?: string }
+  | { readonly type: 'attach'; readonly options: MemberOptions; readonly build: string }
   /** The member revokes the leases that an app has when it dies. */
-  | { readonly type: 'lease'; readonly id: string; readonly has: boolean; readonly ttlSeconds?: number }
-  /** Only for a member whose status has `canRecover`. */
-  | { readonly type: 'recover'; readonly isRequested: boolean; readonly mayYield?: boolean }
+  | { readonly type: 'lease'; readonly id: string; readonly has: boolean; readonly ttlSeconds: number }
+  | { readonly type: 'recover'; readonly isRequested: boolean; readonly mayYield: boolean }
   /** The member closes the connection; for the last app, by ending. */
   | { readonly type: 'leave'; readonly forGood: boolean };
 
 export type MemberMessage =
-  /** The first one says that the server has started, and each later one that the process does not hang. */
+  /**
+   * The first one says that the server has started, and each later one that the process does not hang. An app on 0.2.0
+   * sends `recover` only after `canRecover`.
+   */
   | { readonly type: 'status'; readonly status: ClusterStatus; readonly restarts?: true; readonly canRecover?: true }
-  /** Only for an app whose request had the field `mayYield`. */
+  /** Only for an app whose request lacks `mayYield`. */
   | { readonly type: 'recovery-refused'; readonly text: string }
   | { readonly type: 'failed'; readonly text: string }
   | { readonly type: 'log'; readonly level: LogLevel; readonly fields: object; readonly text: string };

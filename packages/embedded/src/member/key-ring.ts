@@ -1,6 +1,6 @@
 /**
  * The pre-shared keys of a copy: one, or two while the secret is rotated. A TLS client of Node offers only one key, so its
- * identity is `understudy OFFERED [OTHER]`, with the ids of its keys. The first release sends and reads no ids.
+ * identity is `understudy OFFERED [OTHER]`, with the ids of its keys.
  */
 import { hkdfSync } from 'node:crypto';
 

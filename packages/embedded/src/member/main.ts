@@ -8,7 +8,7 @@ import { MemberProcess } from './member-process.js';
 // A terminal or a service manager signals the app too, which needs its member in order to leave.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR2'] as const) process.on(signal, () => undefined);
 
-const [path = '', build] = process.argv.slice(2);
+const [path = '', build = ''] = process.argv.slice(2);
 const folder = new MemberFolder(path);
 const control = createServer();
 void folder.listen(control).then((generation) => {

@@ -36,7 +36,7 @@ export class MemberProcess {
   readonly #recoveries = new WeakMap<Socket, Extract<AppMessage, { type: 'recover' }>>();
   /** Get the log: the attached apps, and the last one while it waits for the end. */
   readonly #readers = new Set<Socket>();
-  readonly #build: string | undefined;
+  readonly #build: string;
   /** The apps that would start the same program with the same options. */
   readonly #satisfied = new WeakSet<Socket>();
   #options: MemberOptions | undefined;
@@ -46,7 +46,7 @@ export class MemberProcess {
   #ending = false;
   #restarting = false;
 
-  constructor(folder: MemberFolder, isFirst: boolean, build?: string) {
+  constructor(folder: MemberFolder, isFirst: boolean, build: string) {
     this.#build = build;
     this.#folder = folder;
     this.#isFirst = isFirst;
@@ -68,7 +68,7 @@ export class MemberProcess {
     if (this.#apps.size === 0) void this.#end('orphaned', false);
   }
 
-  #attach(socket: Socket, options: MemberOptions, build: string | undefined): void {
+  #attach(socket: Socket, options: MemberOptions, build: string): void {
     this.#options ??= options;
     if (build === this.#build && isDeepStrictEqual(options, this.#options)) this.#satisfied.add(socket);
     this.#apps.set(socket, new Map());
@@ -76,7 +76,7 @@ export class MemberProcess {
     this.#member ??= this.#start(options);
   }
 
-  #noteLease(socket: Socket, { id, has, ttlSeconds = 0 }: Extract<AppMessage, { type: 'lease' }>): void {
+  #noteLease(socket: Socket, { id, has, ttlSeconds }: Extract<AppMessage, { type: 'lease' }>): void {
     if (has) this.#apps.get(socket)?.set(id, ttlSeconds * 1000);
     else this.#apps.get(socket)?.delete(id);
   }

@@ -2,7 +2,7 @@ import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { Client, ClientError, type Keyspace } from '@understudy/client';
 import { copyLiveDirectory, waitUntil } from '@understudy/testbed';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Tokens } from '../../src/coordination/tokens.js';
 import { type Cluster, ClusterError, type JoinOptions, join } from '../../src/index.js';
 import { MemberLink } from '../../src/link/member-link.js';
@@ -87,42 +87,14 @@ it('a copy that has changed its cluster is ready only once the tokens are raised
   expect((await cluster.client.get('embedded/epoch')).kv).toBeDefined();
 });
 
-describe('in a new term', () => {
-  /** `useLease` takes a lock as an older release does. */
-  async function restarted(hasOlderCopy: boolean) {
-    const lines: string[] = [];
-    const keep = (_: object, text: string): void => void lines.push(text);
-    const cluster = await start({ logger: { info: keep, warn: keep, error: keep } });
-    const { id: lease } = await cluster.client.lease.grant(120);
-    const useLease = async () => (await cluster.client.lock('embedded/locks/b', { lease })).release();
-    const before = await tokenOf(cluster);
-    await cluster.client.compact((await cluster.client.put('key', '')).header.revision);
-    if (hasOlderCopy) await useLease();
-    const clock = Date.now() * 1000;
-    await restartMember(cluster);
-    const hasWaited = (): boolean => lines.some((line) => line.includes('older release'));
-    return { cluster, lease, useLease, before, clock, hasWaited, token: tokenOf(cluster) };
-  }
-
-  it('the epoch rises without a wait for the leases of the app', async () => {
-    const { token, clock, hasWaited } = await restarted(false);
-    expect(await token).toBeGreaterThan(clock);
-    expect(hasWaited()).toBe(false);
-  });
-
-  it('the epoch rises once the lease of an older copy has ended', async () => {
-    const { cluster, lease, token, clock, hasWaited } = await restarted(true);
-    await waitUntil('the lock waits', hasWaited);
-    expect(await Promise.race([token, cluster.client.lease.revoke(lease).then(() => 'revoked')])).toBe('revoked');
-    expect(await token).toBeGreaterThan(clock);
-  });
-
-  it('the epoch stays while an older copy takes locks', async () => {
-    const { useLease, token, before, hasWaited } = await restarted(true);
-    await waitUntil('the lock waits', hasWaited);
-    await useLease();
-    expect((await token) - before).toBeLessThan(100);
-  });
+it('the epoch rises in a new term, also while the app holds a lease of its own', async () => {
+  const cluster = await start();
+  const { id: lease } = await cluster.client.lease.grant(120);
+  await tokenOf(cluster);
+  await (await cluster.client.lock('embedded/locks/b', { lease })).release();
+  const clock = Date.now() * 1000;
+  await restartMember(cluster);
+  expect(await tokenOf(cluster)).toBeGreaterThan(clock);
 });
 
 it('values, leaders and tokens continue when the member comes back without its data', async () => {

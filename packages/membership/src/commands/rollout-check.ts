@@ -15,14 +15,14 @@ import type { Policy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { isSound, quorumSize, toleranceWith } from '../rules/quorum.js';
 import { brokenLinks, failureTolerance } from '../rules/tolerance.js';
-import { type ClusterView, describeMember, findMember, type MemberView } from '../view/cluster-view.js';
+import { type ClusterView, describeMember, type MemberView } from '../view/cluster-view.js';
 import { isLeaver, ordinalRank } from '../view/replicas.js';
 import { describeStandby, type StandbyView } from '../view/standby-view.js';
 
 export interface RolloutQuestion {
   /** The member that asks; 0 for a standby. */
   readonly memberId: number;
-  /** The registration of the standby that asks; missing for a member, and for a standby of an earlier release. */
+  /** The registration of the standby that asks; missing if no standby asks. */
   readonly registrationId?: number | undefined;
   /** The members that have been told to wait, and still ask. */
   readonly waitingIds: readonly number[];
@@ -45,16 +45,9 @@ function whyNoSuccessor(situation: Situation, { memberId, registrationId }: Roll
     const learner = learners.find(({ id, promotion }) => id === memberId && promotion !== 'manual');
     return learner && whyNoVote(situation, learner);
   }
-  if (registrationId !== undefined) {
-    const standby = view.standbys.find((one) => one.registrationId === registrationId);
-    return standby === undefined ? 'this machine is not registered' : whyNoVote(situation, standby);
-  }
-  // A standby of an earlier release does not say who asks, so it may be any of them.
-  const newest = findMember(view, view.leaderId)?.protocol?.max ?? 0;
-  return view.standbys
-    .filter(({ connected, protocol }) => connected && (protocol?.max ?? 0) < newest)
-    .map((standby) => whyNoVote(situation, standby))
-    .find((why) => why !== undefined);
+  if (registrationId === undefined) return undefined;
+  const standby = view.standbys.find((one) => one.registrationId === registrationId);
+  return standby === undefined ? 'this machine is not registered' : whyNoVote(situation, standby);
 }
 
 function whyNoVote({ view, policy, voters, target }: Situation, machine: MemberView | StandbyView): string | undefined {

@@ -227,7 +227,6 @@ const KINDS = {
     'Read a copy of it with "ctl recover", or delete those folders from its data directory.',
   ],
   'version-pending': ['info', '', ''],
-  other: ['warning', '', ''],
 } satisfies Record<AlarmKind | MemberFault, Kind> & Record<string, Kind>;
 
 /** A member, by its id, or a standby, by its registration. */

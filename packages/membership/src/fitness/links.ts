@@ -4,7 +4,7 @@ import type { Inspection, ProbedLink } from '../view/inspection.js';
 import { reason, type VerdictReason } from './reason.js';
 
 /** `voters` are the other voters that answer now. */
-export function linkReasons({ links, isEarlierRelease }: Inspection, voters: readonly MemberView[]): VerdictReason[] {
+export function linkReasons({ links }: Inspection, voters: readonly MemberView[]): VerdictReason[] {
   const failureOf = (voter: MemberView, direction: ProbedLink['direction']): string | undefined =>
     links.find((link) => link.voterId === voter.id && link.direction === direction)?.failure;
   const inbound = voters.filter((voter) => failureOf(voter, 'inbound'));
@@ -12,21 +12,19 @@ export function linkReasons({ links, isEarlierRelease }: Inspection, voters: rea
   const unchecked = voters.filter(
     (voter) => failureOf(voter, 'inbound') === undefined || failureOf(voter, 'outbound') === undefined,
   );
-  // A standby that its own release would have used stays usable.
-  const effect = isEarlierRelease ? 'unknown' : 'blocks';
   const reasons: VerdictReason[] = [];
   if (inbound[0] !== undefined) {
     const text = `${namesOf(inbound)} cannot reach its peer URL (${failureOf(inbound[0], 'inbound')})`;
     const remedy = 'Check its --initial-advertise-peer-urls, its firewall, its MTU and its peer certificate.';
-    reasons.push(reason('inbound-link', effect, text, remedy));
+    reasons.push(reason('inbound-link', 'blocks', text, remedy));
   }
   if (outbound[0] !== undefined) {
     const text = `it cannot reach ${namesOf(outbound)} (${failureOf(outbound[0], 'outbound')})`;
     reasons.push(
-      reason('outbound-link', effect, text, 'Check the routes, firewalls, MTU and peer certificates between them.'),
+      reason('outbound-link', 'blocks', text, 'Check the routes, firewalls, MTU and peer certificates between them.'),
     );
   }
-  if (reasons.length > 0 || unchecked.length === 0 || isEarlierRelease) return reasons;
+  if (reasons.length > 0 || unchecked.length === 0) return reasons;
   return [reason('not-checked', 'unknown', `its links to ${namesOf(unchecked)} have not been checked`)];
 }
 

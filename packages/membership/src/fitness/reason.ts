@@ -3,7 +3,7 @@
 export interface VerdictReason {
   /**
    * The kind of reason: `not-connected`, `not-approved`, `fault`, `version`, `disk`, `memory`, `setting`,
-   * `inbound-link`, `outbound-link`, `not-checked` or `earlier-release`. Later releases add more.
+   * `inbound-link`, `outbound-link` or `not-checked`. Later releases add more.
    */
   readonly code: string;
   /**
@@ -26,8 +26,7 @@ type Code =
   | 'setting'
   | 'inbound-link'
   | 'outbound-link'
-  | 'not-checked'
-  | 'earlier-release';
+  | 'not-checked';
 
 export function reason(code: Code, effect: VerdictReason['effect'], text: string, remedy = ''): VerdictReason {
   return { code, effect, text, remedy };

@@ -23,12 +23,6 @@ type Machine = MemberView | StandbyView;
 
 const NOT_CHECKED = reason('not-checked', 'unknown', 'it has not been checked yet');
 const NOT_CONNECTED = reason('not-connected', 'blocks', 'it is not connected to the leader', 'Start or reconnect it.');
-const EARLIER_RELEASE = reason(
-  'earlier-release',
-  'unknown',
-  'it runs an earlier release, which cannot be checked',
-  'Upgrade it.',
-);
 
 export function verdictOf(view: ClusterView, machine: MemberView | StandbyView): Verdict {
   const all = [...admissionReasons(view, machine), ...inspectionReasons(view, machine)];
@@ -72,8 +66,8 @@ function inspectionReasons(view: ClusterView, machine: Machine): VerdictReason[]
   const voters = membersInRole(view, MemberRole.Voter).filter(({ id }) => !('id' in machine) || id !== machine.id);
   const answering = voters.filter(({ answers }) => answers);
   const links = [...peerTlsReasons(machine, voters), ...linkReasons(inspection, answering)];
-  const { profile, isEarlierRelease } = inspection;
-  if (profile === null) return [...links, isEarlierRelease ? EARLIER_RELEASE : NOT_CHECKED];
+  const { profile } = inspection;
+  if (profile === null) return [...links, NOT_CHECKED];
   const profiles = voters.flatMap((voter) => voter.inspection?.profile ?? []);
   return [...capacityReasons(profile, profiles, stateSize), ...settingReasons(profile, profiles), ...links];
 }

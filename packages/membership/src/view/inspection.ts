@@ -5,8 +5,6 @@ export interface Inspection {
   readonly atMs: number;
   /** The machine's capacity and settings; null if it could not be asked. */
   readonly profile: MachineProfile | null;
-  /** Whether the machine runs an earlier release that cannot be inspected. */
-  readonly isEarlierRelease: boolean;
   /** The results of the connection probes. A link that is not listed was not probed. */
   readonly links: readonly ProbedLink[];
 }

@@ -125,7 +125,7 @@ export interface ClusterStatusResponse {
   /** what this leader did, oldest first */
   decisions: Decision[];
   standbys: number;
-  /** those that the leader sees itself; absent from earlier releases */
+  /** those that the leader sees itself */
   problems?: ProblemList | undefined;
   /** what the leader would do if it were not paused */
   pausedActions?: PlannedActionList | undefined;
@@ -136,7 +136,6 @@ export interface ClusterStatusResponse {
   linksAgeMs?: number | undefined;
   /** operator, leader or replicas; absent while activeSize is auto */
   sizeChosenBy?: string | undefined;
-  /** absent from earlier releases */
   security?: ClusterSecurity | undefined;
 }
 
@@ -1411,7 +1410,7 @@ export interface LadderMember {
   fault?: string | undefined;
   /** of the automation, raised for this member; separated by commas */
   alarms?: string | undefined;
-  /** absent for readers, and from earlier releases */
+  /** absent for readers */
   verdict?: MachineVerdict | undefined;
   /** only in the output of `ctl status`, which takes it from MemberReport */
   performance?: MemberPerformance | undefined;
@@ -1421,7 +1420,7 @@ export interface LadderMember {
   replacedBy?: number | undefined;
   /** the name of the member whose snapshot must end before this one's begins */
   waitsFor?: string | undefined;
-  /** such as 0.2.0; absent before its first start, and from a leader of 0.1.0 */
+  /** such as 0.2.0; absent before its first start */
   release?: string | undefined;
 }
 
@@ -2262,7 +2261,7 @@ export interface MemberViewResponse {
   members: LadderMember[];
   /** why it cannot reach other members, in words; for users only */
   faults: string[];
-  /** absent: unknown, as from an earlier release */
+  /** absent: unknown */
   logEnd?: LogEnd | undefined;
   /** those that this member sees itself; empty except for users */
   problems?: ProblemList | undefined;
@@ -3354,7 +3353,6 @@ export interface PolicyGetResponse {
   /** counts the changes */
   version: number;
   settings: PolicySetting[];
-  /** absent from earlier releases */
   sharedFlags?: SharedFlags | undefined;
 }
 
@@ -4880,7 +4878,6 @@ export interface StandbyEntry {
   purpose: string;
   /** why it is not activated until it is approved; absent if it is trusted */
   untrusted?: string | undefined;
-  /** absent from earlier releases */
   verdict?: MachineVerdict | undefined;
   /** as in LadderMember */
   release?: string | undefined;
@@ -6674,7 +6671,7 @@ export interface ClusterState {
   migration: MigrationStatus | undefined;
   /** absent if no member has a place for backups, or if not confirmed */
   backup: BackupStatus | undefined;
-  /** all that are known, the most severe first; absent from earlier releases */
+  /** all that are known, the most severe first */
   problems?: ProblemList | undefined;
 }
 
@@ -7005,13 +7002,11 @@ export interface MemberReport {
   appliedIndex: number;
   /** of this report */
   ageMs: number;
-  /** absent: unknown, as from an earlier release */
+  /** absent: unknown */
   logEnd?: LogEnd | undefined;
   /** those that the member has found in itself */
   problems?: ProblemList | undefined;
-  /** absent: unknown, as from an earlier release */
   integrity?: IntegrityReport | undefined;
-  /** absent: unknown, as from an earlier release */
   performance?: MemberPerformance | undefined;
   /** of the memory that the smallest voter has for the state; writes stop at 100 */
   memoryPercent?: number | undefined;
@@ -8225,7 +8220,7 @@ export interface WhatIfResponse {
   losesQuorum: boolean;
   /** on which the times rest */
   assumptions: string[];
-  /** absent after a refusal, without a quorum, and from earlier releases */
+  /** absent after a refusal, and without a quorum */
   outcome?: WhatIfOutcome | undefined;
 }
 
@@ -11928,7 +11923,7 @@ export interface InspectResponse {
   dials: InspectedDial[];
   /** the voters to which this member has no stream */
   unconnected: number[];
-  /** absent from earlier releases, and from standbys, which report it themselves */
+  /** absent from standbys, which report it themselves */
   security?: MachineSecurity | undefined;
 }
 
@@ -12392,7 +12387,7 @@ export interface MachineSecurity {
   encryptsBackups?: boolean | undefined;
   /** their files have changed, and cannot be loaded */
   unusableFlags: string[];
-  /** of the key that encrypts; absent without one, and in earlier releases */
+  /** of the key that encrypts; absent without one */
   backupKeyId?: string | undefined;
 }
 

@@ -3,7 +3,6 @@
  * both print this, so they cannot disagree. It is stricter than the state's `condition`: every warning counts. Pure.
  */
 import type { BackupStatus, ClusterProblem, ClusterState, ClusterStatusResponse } from '../gen/index.js';
-import { alarmAsProblem } from './compat/alarms.js';
 import { CONDITIONS, outageOf } from './conditions.js';
 import { hasSlowDisk, REPORT_FRESH_MS } from './member-performance.js';
 
@@ -22,7 +21,7 @@ export function clusterHealth(state: ClusterState): ClusterHealth {
       ? unavailable('The quorum is lost: writes fail until more voters return.')
       : unavailable('No leader answers: writes fail until one does.');
   }
-  const problems = problemsOf(state).filter(({ severity }) => severity !== 'info');
+  const problems = (state.problems?.items ?? []).filter(({ severity }) => severity !== 'info');
   const [outage] = problems.flatMap(({ code }) => outageOf(code) ?? []);
   if (outage !== undefined) return unavailable(outage);
   // A migration that makes progress is not listed as a problem.
@@ -112,7 +111,7 @@ export type ProblemGroup = [ClusterProblem, ...ClusterProblem[]];
 /** The most severe come first, and the machines of a group are in the order of their names. */
 export function problemGroups(state: ClusterState): ProblemGroup[] {
   const groups = new Map<string, ProblemGroup>();
-  for (const problem of problemsOf(state)) {
+  for (const problem of state.problems?.items ?? []) {
     const key = `${problem.code} ${problem.remedy || problem.text}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [problem]);
@@ -121,10 +120,6 @@ export function problemGroups(state: ClusterState): ProblemGroup[] {
   return [...groups.values()].map((group) =>
     group.sort((a, b) => a.machine.localeCompare(b.machine, 'en', { numeric: true })),
   );
-}
-
-function problemsOf({ problems, alarms }: ClusterState): ClusterProblem[] {
-  return problems?.items ?? alarms.map(alarmAsProblem);
 }
 
 interface BackupFault {

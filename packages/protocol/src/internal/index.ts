@@ -27,7 +27,6 @@ export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';
 export { hasSlowDisk, heaviestClients, performanceOf, REPORT_FRESH_MS } from './member-performance.js';
 export { type RawField, readFields } from './read-fields.js';
-export { FIRST_RELEASE, FORWARDER_RELEASE_HEADER } from './releases.js';
 export {
   forSlice,
   type Requester,

@@ -15,7 +15,7 @@ interface HeavyClient {
   readonly load: number;
 }
 
-/** Undefined if the member has no fresh report, or runs an earlier release. */
+/** Undefined if the member has no fresh report. */
 export function performanceOf({ reports }: ClusterState, memberId: number): MemberPerformance | undefined {
   return reports.find(({ id, ageMs }) => id === memberId && ageMs < REPORT_FRESH_MS)?.performance;
 }

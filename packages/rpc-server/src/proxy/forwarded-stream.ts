@@ -183,7 +183,7 @@ function beginsGrpc(headers: HeaderMap, endStream: boolean): boolean {
   return headers[':status'] === '200' && isGrpcContentType(headers['content-type']);
 }
 
-/** A proxy, or a member of an earlier release, may send UNAVAILABLE within a message. */
+/** A proxy may send UNAVAILABLE within a message. */
 function isCutOff({ 'grpc-status': status }: HeaderMap, { isWithinMessage }: MessageBoundary): boolean {
   return status === undefined || (isWithinMessage && Number(status) === StatusCode.UNAVAILABLE);
 }

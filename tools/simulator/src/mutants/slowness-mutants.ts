@@ -11,8 +11,8 @@ const SLOWNESS: readonly Omit<Mutant, 'runs'>[] = [
       { file: `${LEASE}/renew-batch.ts`, find: 'node.commitBarrier()', replace: 'node.readBarrier()' },
       {
         file: `${LEASE}/renewal-queue.ts`,
-        find: 'if (term === this.#unbatchedTerm)',
-        replace: 'if (!this.#deps.member.node.isLeader)',
+        find: 'const MAX_BATCH_RENEWALS = 10_000;',
+        replace: 'const MAX_BATCH_RENEWALS = 1;',
       },
     ],
   },

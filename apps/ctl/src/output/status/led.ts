@@ -88,7 +88,7 @@ export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Repo
 }
 
 function summary(status: ClusterStatusResponse): string[] {
-  const { members, header, term, voters, answeringVoters, quorum, failureTolerance } = status;
+  const { members, header, term, voters, answeringVoters, quorum, failureTolerance, security } = status;
   const leader = members.find(({ isLeader }) => isLeader) ?? { id: status.leader, name: '' };
   const full = members.filter(
     ({ role, answers, fault }) => role === 'voter' && !answers && fault === 'disk-full',
@@ -96,20 +96,13 @@ function summary(status: ClusterStatusResponse): string[] {
   return [
     `${nameOf(leader)} leads cluster ${hexId(header?.clusterId ?? 0)} in term ${term}, at revision ${header?.revision ?? 0}.`,
     `${answerCount(answeringVoters, voters)}${full > 0 ? ` (plus ${full} with a full disk)` : ''}, and a write needs ${quorum}.`,
-    // A release without zones in its status does not report the size either.
-    ...(status.zones === undefined ? [] : [sizeSentence(status)]),
+    sizeSentence(status),
     ...(failureTolerance > 0 && status.linksAgeMs === undefined
       ? ['The links between the voters are unverified.']
       : []),
     ...zoneLines(status),
-    ...securityLines(status),
+    ...(security === undefined ? [] : [securityLine(security)]),
   ];
-}
-
-function securityLines({ security, members }: ClusterStatusResponse): string[] {
-  if (security !== undefined) return [securityLine(security)];
-  const hasTls = members.some(({ clientUrls }) => clientUrls.some((url) => url.startsWith('https:')));
-  return hasTls ? ['Security: unknown, since the leader runs an earlier release.'] : [];
 }
 
 function zoneLines({ zones }: ClusterStatusResponse): string[] {
@@ -174,7 +167,7 @@ function drainedLines({ standbys, problems }: ClusterState): string[] {
       const problem = problems?.items.find(
         (one) => one.code === 'standby-drained' && one.registration === registration,
       );
-      // A leader of an earlier release does not report the problem.
+      // The leader reports the problem only for the first few.
       const args = addAsSpare({ ...standby, registrationId: Number.parseInt(registration, 16) });
       const remedy = problem && !problem.command ? problem.remedy : `To use it: ${commandLine(args)}`;
       return `${name} is not activated, since an operator removed the member at its address. ${remedy}`;

@@ -1,4 +1,4 @@
-// The sections of `status` that come from one member's picture of the cluster. An earlier release has none.
+// The sections of `status` that come from one member's picture of the cluster.
 import type { ClusterPicture } from '@understudy/client';
 import type { MemberReport, MemberSample } from '@understudy/protocol';
 import { binaryBytes, quotaUsage, REPORT_FRESH_MS } from '@understudy/protocol/internal';

@@ -22,8 +22,10 @@ import {
   PlannedAction,
   StandbyEntry,
 } from '@understudy/protocol';
-import { FIRST_RELEASE } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';
+
+/** A stored member record without a release was published by this one. */
+const FIRST_RELEASE = '0.1.0';
 
 export function memberMessage(view: ClusterView, member: MemberView, record: MemberRecord, hold: string): LadderMember {
   const { track, snapshot, protocol } = member;
@@ -130,8 +132,7 @@ export function standbyMessage(view: ClusterView, standby: StandbyView, nowMs: n
     standbyOnly: standby.standbyOnly,
     minProtocol: protocol?.min ?? 0,
     maxProtocol: protocol?.max ?? 0,
-    // A leader of 0.1.0 may have registered one that is away.
-    release: protocol?.release ?? (standby.connected ? FIRST_RELEASE : undefined),
+    release: protocol?.release,
     connected: standby.connected,
     silentMs: standby.connected ? 0 : Math.max(1, Math.round(nowMs - standby.lastSeenMs)),
     reserved: reservation !== null,

@@ -9,7 +9,7 @@ const NEVER = Number.NEGATIVE_INFINITY;
 export class Findings {
   /** Its last answer. */
   report: { readonly atMs: number; readonly profile: MachineProfile; readonly unconnected: number[] } | null = null;
-  /** From its last answer; undefined for a standby, and for a member of an earlier release. */
+  /** From its last answer; undefined for a standby. */
   security: MachineSecurity | undefined;
   /** Infinite while a question is open. */
   askedAtMs = NEVER;

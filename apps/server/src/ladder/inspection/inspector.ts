@@ -19,7 +19,7 @@ import type { MachineSecurity } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
 import { Findings } from './findings.js';
 import { probeLinks } from './probe-links.js';
-import { type Ask, idOf, isEarlierRelease, type Machine } from './questions.js';
+import { type Ask, idOf, type Machine } from './questions.js';
 import { type Timing, timingOf } from './timing.js';
 
 export interface InspectorDeps {
@@ -199,17 +199,17 @@ export class Inspector {
   #inspectionOf(view: ClusterView, machine: Machine): Inspection | null {
     const findings = this.#findingsOf(view, machine);
     const { report, probed } = findings;
-    const known = { profile: report?.profile ?? null, isEarlierRelease: isEarlierRelease(machine) };
+    const profile = report?.profile ?? null;
     // Other machines are compared with the profiles of the voters, so those count before their links are probed.
     if (probed === null)
       return report !== null && 'role' in machine && machine.role === 'voter'
-        ? { ...known, atMs: report.atMs, links: [] }
+        ? { profile, atMs: report.atMs, links: [] }
         : null;
     // Nothing is activated or promoted on a result from before the last change of voters, nor activated on an old one.
     const isReserved = 'reservation' in machine && machine.reservation !== null;
     const isNext = isReserved || ('role' in machine && machine.role === 'learner');
     if (isNext && !findings.isCurrent(circumstancesOf(machine, this.#epochOf(view)))) return null;
-    return isReserved && performance.now() - probed.atMs > 2 * this.#timing.roundMs ? null : { ...known, ...probed };
+    return isReserved && performance.now() - probed.atMs > 2 * this.#timing.roundMs ? null : { profile, ...probed };
   }
 
   /** Changes whenever a working voter comes, goes, restarts or moves. */

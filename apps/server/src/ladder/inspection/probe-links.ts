@@ -1,10 +1,10 @@
 /** Has a machine and each voter dial each other, once. */
 import type { Inspection, MemberView } from '@understudy/membership';
 import type { InspectResponse } from '@understudy/protocol';
-import { type Ask, idOf, isEarlierRelease, type Machine } from './questions.js';
+import { type Ask, idOf, type Machine } from './questions.js';
 
 export interface ProbedLinks extends Pick<Inspection, 'links'> {
-  /** Every dial that their releases allow was made, and succeeded. */
+  /** Every dial was made, and succeeded. */
   readonly isClean: boolean;
 }
 
@@ -20,16 +20,14 @@ export async function probeLinks(machine: Machine, voters: readonly MemberView[]
   const links = voters.flatMap((voter, place) => {
     const answer = others[place] ?? null;
     // The voter may just have stopped, and then a failed dial says nothing about the machine.
-    if (answer === null && !isEarlierRelease(voter)) return [];
+    if (answer === null) return [];
     const voterId = voter.id;
     return [
       ...outcomeOf(answer, id).map((failure) => ({ voterId, direction: 'inbound' as const, failure })),
       ...outcomeOf(own, voterId).map((failure) => ({ voterId, direction: 'outbound' as const, failure })),
     ];
   });
-  const expected =
-    voters.filter((voter) => !isEarlierRelease(voter)).length + (isEarlierRelease(machine) ? 0 : voters.length);
-  return { links, isClean: links.length >= expected && links.every(({ failure }) => failure === '') };
+  return { links, isClean: links.length >= 2 * voters.length && links.every(({ failure }) => failure === '') };
 }
 
 /** Empty if there was no such dial. */

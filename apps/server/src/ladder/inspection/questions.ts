@@ -1,7 +1,7 @@
 /** How the leader asks a machine for its profile, and has it dial others. */
 
 import { fetchFrom } from '@understudy/cluster/internal/peers';
-import { formatId, protocolOf } from '@understudy/cluster/internal/tables';
+import { formatId } from '@understudy/cluster/internal/tables';
 import type { MemberView, StandbyView } from '@understudy/membership';
 import { fromJson, InspectionPeerService, InspectResponse } from '@understudy/protocol';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
@@ -16,14 +16,8 @@ export type Machine = MemberView | StandbyView;
 /** Resolves with null if the machine gives no answer. Never rejects. */
 export type Ask = (machine: Machine, dial: readonly number[]) => Promise<InspectResponse | null>;
 
-const SINCE_VERSION = 5;
-
 export function idOf(machine: Machine): number {
   return 'id' in machine ? machine.id : machine.registrationId;
-}
-
-export function isEarlierRelease({ protocol }: Machine): boolean {
-  return protocol !== null && protocol.max < protocolOf(SINCE_VERSION);
 }
 
 export function asker(member: Member, peers: Pick<LeaderCalls, 'ask'>, port: Pick<PeerPort, 'dial'>, own: Answer): Ask {
@@ -32,7 +26,7 @@ export function asker(member: Member, peers: Pick<LeaderCalls, 'ask'>, port: Pic
   const ask = async (machine: Machine, dial: number[]): Promise<InspectResponse | null> => {
     const id = idOf(machine);
     if (id === member.id) return own({ dial });
-    if (machine.protocol === null || isEarlierRelease(machine)) return null;
+    if (machine.protocol === null) return null;
     if ('id' in machine) return peers.ask(id, InspectionPeerService.methods.inspect, { dial }, answerMs);
     const path = `${INSPECT_PATH}?${dial.map((voter) => `dial=${formatId(voter)}`).join('&')}`;
     const { json } = await fetchFrom({ kind: 'standby', id, clusterId, peerUrls: machine.peerUrls }, path, {

@@ -15,7 +15,7 @@ const ALARMS: Readonly<Record<Alarm, true>> = {
   'vote-lost': true,
 };
 
-export function isAlarm(code: string): code is Alarm {
+function isAlarm(code: string): code is Alarm {
   return Object.hasOwn(ALARMS, code);
 }
 

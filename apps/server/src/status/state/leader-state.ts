@@ -18,7 +18,6 @@ import { withTimeout } from '@understudy/waiting';
 import type { Access } from '../../auth/access.js';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
-import { isOfEarlierRelease, withTypedFields } from '../compat/earlier-peers.js';
 import { quorumTimeoutMs } from '../quorum-timeout.js';
 import { problemFields } from './alarms.js';
 
@@ -49,21 +48,19 @@ export class LeaderState {
     return withTimeout(state, this.#answerMs, () => null).catch(() => null);
   }
 
-  /** Rejects if no leader answers. */
+  /** For the leader. Rejects if no quorum confirms it. */
   async assemble(): Promise<ClusterState> {
     const { member, access } = this.#deps;
-    const { isLeader } = member.node;
     const { clusterStatus, standbyList, policyGet } = LadderService.methods;
     // In one turn, so that they share one confirmation by the quorum, and see the same moment.
     const [answer, { standbys }, { settings }, forecast, backups] = await Promise.all([
       this.#call(clusterStatus),
       this.#call(standbyList),
       this.#call(policyGet),
-      // A leader of an earlier release has neither.
-      isLeader ? this.#call(ObserverService.methods.whatIf).catch(() => undefined) : undefined,
-      isLeader ? this.#call(BackupService.methods.status) : undefined,
+      this.#call(ObserverService.methods.whatIf).catch(() => undefined),
+      this.#call(BackupService.methods.status),
     ]);
-    const { problems, ...status } = withTypedFields(answer, member.state);
+    const { problems, ...status } = answer;
     const members = status.members.map((each) => ({
       ...each,
       name: each.name || namedMember(member.state, each.id).name,
@@ -78,7 +75,7 @@ export class LeaderState {
       policy: settings,
       next: forecast?.steps.slice(1).map((step) => ({ ...step, machines: [] })) ?? [],
       ...problemFields(problems?.items ?? []),
-      backup: backups?.status?.enabled === true ? backups.status : undefined,
+      backup: backups.status?.enabled === true ? backups.status : undefined,
       clusterVersion: member.state.version,
       authRevision: access.revision,
     });
@@ -87,24 +84,13 @@ export class LeaderState {
   async #askLeader(): Promise<ClusterState | null> {
     const { member, leaderCalls } = this.#deps;
     const request = { samplesAfterMs: undefined, withState: true };
-    try {
-      const { state } = await leaderCalls.ask(
-        member.node.leader,
-        ObserverService.methods.report,
-        request,
-        this.#answerMs,
-      );
-      if (state?.status === undefined) return null;
-      if (state.problems !== undefined) return state;
-      const { problems, ...status } = withTypedFields(state.status, member.state);
-      return { ...state, status, problems };
-    } catch (error) {
-      if (!isOfEarlierRelease(error)) return null;
-      // The leader runs an earlier release, so its status is assembled from single calls. It does not report its users,
-      // so this member must have them all.
-      await member.readBarrier({ raw: null, timeoutMs: this.#answerMs });
-      return this.assemble();
-    }
+    const { state } = await leaderCalls.ask(
+      member.node.leader,
+      ObserverService.methods.report,
+      request,
+      this.#answerMs,
+    );
+    return state ?? null;
   }
 
   #call<I extends object, O extends object>(method: MethodDescriptor<I, O, 'unary'>): Promise<O> {

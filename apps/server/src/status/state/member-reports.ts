@@ -14,7 +14,6 @@ import {
 } from '@understudy/protocol';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
-import { isOfEarlierRelease } from '../compat/earlier-peers.js';
 import { SAMPLES_KEPT } from './sampler.js';
 
 const MIN_ANSWER_MS = 1000;
@@ -97,12 +96,10 @@ export class MemberReports {
       contact.report = report;
       contact.samples = withSamples ? [...contact.samples, ...samples].slice(-SAMPLES_KEPT) : [];
       contact.answers = true;
-    } catch (error) {
-      contact.answers = isOfEarlierRelease(error);
-      // The member was downgraded, so its last report must not pass for a fresh one.
-      if (contact.answers) contact.report = undefined;
+      contact.answeredAtMs = performance.now();
+    } catch {
+      contact.answers = false;
     }
-    if (contact.answers) contact.answeredAtMs = performance.now();
     contact.asking = null;
   }
 }

@@ -98,7 +98,7 @@ function catchUpOf(view: ClusterView, member: MemberView, basis: Basis): CatchUp
 
 /** The leader cannot ask it, so it may be unfit for more reasons than that link, and nothing may count on it. */
 function isOutOfReach({ leaderId }: ClusterView, { inspection }: StandbyView): boolean {
-  if (inspection == null || inspection.isEarlierRelease) return false;
+  if (inspection == null) return false;
   return inspection.links.some(
     ({ voterId, direction, failure }) => voterId === leaderId && direction === 'inbound' && failure !== '',
   );

@@ -1,7 +1,7 @@
-/** Earlier releases show no identity to clients. Such a member must confirm on its peer port that it has the address now. */
+/** A member whose client port shows this machine no identity must confirm on its peer port that it has the address now. */
 import { type Dial, type Identity, identityIn, survey } from '@understudy/cluster/internal/peers';
 import type { ClusterReport, MemberView } from '@understudy/cluster/internal/tables';
-import { membersAt } from '../member-identity.js';
+import { membersAt } from './member-identity.js';
 
 export async function askPeerPort(target: URL, own: ClusterReport | null, dial: Dial): Promise<Identity | null> {
   const ask = async (expected: MemberView, url: string): Promise<Identity> => {
