@@ -6,6 +6,7 @@ import { type Machine, runMachine } from '@understudy/cluster/internal/machine';
 import { formatId } from '@understudy/cluster/internal/tables';
 import { Ballast, ConfigError, DiskFullError, explainDiskFull } from '@understudy/data-dir';
 import { deferred } from '@understudy/waiting';
+import { refuseFirstRelease } from './bootstrap/first-release.js';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
 import type { Environment } from './environment.js';
@@ -55,6 +56,7 @@ export class Server {
   static async start(deps: ServerParts, given: Config): Promise<Server> {
     const { logger, environment, ports } = deps;
     const config = await discover(deps, given);
+    await refuseFirstRelease(config, { peer: ports.peer.dial, client: ports.client.dial }, environment.disk);
     ports.peer.advertisedUrl = config.advertisePeerUrls[0];
     ports.client.explainWait('starting');
     await makeDirectory(config.dataDir, config.dataDir, environment.disk);

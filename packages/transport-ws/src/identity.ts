@@ -69,7 +69,14 @@ export type Verdict =
   | { readonly ok: true; readonly guest?: boolean }
   | {
       readonly ok: false;
-      readonly reason: 'unknown-member' | 'removed' | 'wiped' | 'busy' | 'rolled-back' | 'wrong-cluster';
+      readonly reason:
+        | 'unknown-member'
+        | 'removed'
+        | 'wiped'
+        | 'busy'
+        | 'rolled-back'
+        | 'wrong-cluster'
+        | 'protocol-range';
       readonly configIndex?: number;
     };
 

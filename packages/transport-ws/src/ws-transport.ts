@@ -183,6 +183,12 @@ export class WsTransport implements Transport {
     }
   }
 
+  /** Closes the lanes to a peer, which must then pass `admit` again. */
+  disconnect(id: number): void {
+    for (const lane of ['control', 'bulk'] as const)
+      this.#peers.get(id)?.link(lane).stream?.close('closed-by-us', CloseCode.refused, 'it is no longer admitted');
+  }
+
   /** Changes `snapshotBytesPerSecond`, also for running snapshots. 0 for no limit. */
   setSnapshotRate(bytesPerSecond: number): void {
     if (!Number.isSafeInteger(bytesPerSecond) || bytesPerSecond < 0) {

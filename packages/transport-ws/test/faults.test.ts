@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import { causeOf } from '../src/fault-watch.js';
+import type { Verdict } from '../src/identity.js';
 import { closeMembers, eventually, introduce, type Member, type MemberSetup, member } from './cluster.js';
 
 afterEach(closeMembers);
@@ -47,6 +48,17 @@ test('a restart that is over before it counts as a fault is not reported', async
   introduce(one, await member(2, { port: two.port }));
   await one.recorder.bothLanes(2);
   expect(lines).toEqual([]);
+});
+
+test('a peer that is disconnected must pass admit again', async () => {
+  let verdict: Verdict = { ok: true };
+  const one = await member(1, { deps: { admit: () => verdict } });
+  introduce(one, await member(2));
+  await one.recorder.bothLanes(2);
+  verdict = { ok: false, reason: 'protocol-range' };
+  one.transport.disconnect(2);
+  await eventually(() => one.transport.peerDetails(2)?.fault != null);
+  expect(one.transport.peerDetails(2)).toMatchObject({ control: { hello: null }, bulk: { hello: null } });
 });
 
 test('a peer of another cluster is logged once per cause', async () => {

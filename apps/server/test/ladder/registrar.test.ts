@@ -58,6 +58,7 @@ class Machine {
       peerUrls: [`http://s${this.#number}:2380`],
       minProtocol: 1,
       maxProtocol: 1,
+      release: '0.2.0',
     };
     void this.#stream.send(StandbyReport.create({ ...usual, ...more })).catch(() => undefined);
   }

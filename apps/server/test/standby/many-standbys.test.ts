@@ -31,7 +31,7 @@ it('standbys that register at once are told once each, and the planner reads eac
     };
     const machine = { registration: formatId(id), peerUrls: [`http://s${id}.invalid:2380`], standbyOnly: true };
     const stream = registrar.open({ send, end: () => undefined });
-    stream.onMessage(StandbyReport.create({ ...machine, minProtocol: 1, maxProtocol: 1 }));
+    stream.onMessage(StandbyReport.create({ ...machine, minProtocol: 1, maxProtocol: 1, release: '0.2.0' }));
     // The second half arrives at a register that has the first.
     if (id === STANDBYS / 2) await waitUntil('half are registered', () => told.size === id);
     await setImmediate();

@@ -23,6 +23,8 @@ export interface KnownMembers {
   readonly members: readonly KnownMember[];
   /** The directory ids of the initial members, by member id. Kept after they were removed. */
   readonly founders?: Readonly<Record<string, string>>;
+  /** The newest peer protocol in this member's own record. Absent until it has published one, and from 0.2.0. */
+  readonly ownProtocol?: number | undefined;
   /** The initial members of a new cluster, until they are in the log. */
   readonly bootstrap?: readonly MemberRecord[];
 }

@@ -22,6 +22,7 @@ import type { HostState } from '../member/start-member.js';
 import { type ClusterMember, memberReport } from '../member/start-member.js';
 import type { Tasks } from '../member/tasks.js';
 import { bareReport } from '../peers/cluster-memory.js';
+import { explainFirstRelease } from '../peers/first-release.js';
 import { type MemberRejection, type Rejections, rejectionByState } from '../peers/rejection.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
@@ -210,6 +211,10 @@ export abstract class MemberMode<
       void this.end({ kind: 'rolled-back', forgotten });
     } else if (why === 'other-directory') {
       if (!this.isEnding) this.#endAsWiped();
+    } else if (why === 'first-release') {
+      const [other = 0] = this.member.firstReleasePeers;
+      const url = state.members.get(other)?.peerUrls[0] ?? 'another address';
+      if (!this.isEnding) void this.#fail(new MemberRejectedError(explainFirstRelease(url)));
     } else if (!this.#isPublished) {
       const { dataDir } = this.#start.machine.options;
       const text = `another process runs on a copy of the data directory ${dataDir}, under the same member id; this one stops. Give it an empty directory and add it as a new member`;

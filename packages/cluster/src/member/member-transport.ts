@@ -15,6 +15,7 @@ import type { Incarnation } from '../records/member-record.js';
 import { libraryLogger } from '../runtime/logger.js';
 import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
+import { FirstReleaseGuard } from './first-release-guard.js';
 import type { LocalMachine } from './local-machine.js';
 
 /** Most refusals end as soon as one of the two members has caught up. */
@@ -42,12 +43,19 @@ export interface TransportSource {
   readonly onRejected: (why: MemberRejection) => void;
 }
 
+interface MemberTransport {
+  readonly transport: WsTransport;
+  readonly incarnation: Incarnation;
+  readonly bootstrap: BootstrapIdentity;
+  readonly firstReleasePeers: ReadonlySet<number>;
+}
+
 /** To be called before raft-node writes to the log: handshakes contain its last index and term at its opening. */
 export function openMemberTransport(
   { logger, dials, options: { electionTimeoutMs } }: LocalMachine,
   { requiresAuthentication, observers, transportOptions }: TransportSettings,
   { log, plan, state, node, configIndex, onRejected }: TransportSource,
-): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly bootstrap: BootstrapIdentity } {
+): MemberTransport {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
   const { connect, lookup, tls } = dials().peer;
   const claim = newIncarnation(log);
@@ -65,11 +73,17 @@ export function openMemberTransport(
     },
     mergeInitialDirectories(plan.founders ?? {}, initialDirectoriesAmong(state.members.list())),
   );
-  const member = { plan, state, witness: history, founding: bootstrap };
+  const releases = new FirstReleaseGuard({
+    state,
+    logger,
+    disconnect: (id) => transport.disconnect(id),
+    onUpgradeRefused: () => onRejected('first-release'),
+  });
+  const member = { plan, state, witness: history, founding: bootstrap, releases };
   const stalledAfterMs = Math.max(5 * electionTimeoutMs, 5000);
   // A dial with TLS takes up to four round trips, and an election timeout has at least five.
   const dialTimeoutMs = Math.max(electionTimeoutMs, 2000);
-  const transport = new WsTransport(
+  const transport: WsTransport = new WsTransport(
     {
       identity: { clusterId, memberId, directoryId, bootCount, life: claim },
       configIndex,
@@ -112,5 +126,10 @@ export function openMemberTransport(
       ...(tls === undefined ? {} : { tls }),
     },
   );
-  return { transport, bootstrap, incarnation: { bootCount, lifeId: claim.lifeId } };
+  return {
+    transport,
+    bootstrap,
+    incarnation: { bootCount, lifeId: claim.lifeId },
+    firstReleasePeers: releases.refused,
+  };
 }

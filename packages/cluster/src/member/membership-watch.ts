@@ -65,7 +65,11 @@ export class MembershipWatch {
     this.#met = [];
     this.#updatePeers();
     bootstrap.learn(initialDirectoriesAmong(members));
-    knownFile.keep({ ...knownMembers(plan.memberId, members, state.confState), founders: bootstrap.founders });
+    knownFile.keep({
+      ...knownMembers(plan.memberId, members, state.confState),
+      founders: bootstrap.founders,
+      ownProtocol: state.members.get(plan.memberId)?.protocol?.max,
+    });
   }
 
   #updatePeers(): void {

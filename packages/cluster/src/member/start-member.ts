@@ -36,6 +36,8 @@ export interface ClusterMember<State extends MemberState = MemberState, Node ext
   readonly state: State;
   readonly log: WalLevel;
   readonly transport: WsTransport;
+  /** The members that are refused because they run 0.1.0. */
+  readonly firstReleasePeers: ReadonlySet<number>;
   readonly knownFile: KnownMembersFile;
   /** The other members, also while there is no state that lists them. */
   peerIds(): number[];
@@ -71,7 +73,7 @@ export async function startMember<State extends HostState>(
   const { memberId: id, clusterId, formerClusterId, directoryId } = log.identity;
   const folder = dataDirectoryOf(options.dataDir).member;
   const recoveredClusterIds = formerClusterId === 0 ? [] : await readRecoveredClusters(folder, disk);
-  const { transport, incarnation, bootstrap } = openMemberTransport(machine, settings, {
+  const { transport, incarnation, bootstrap, firstReleasePeers } = openMemberTransport(machine, settings, {
     ...parts,
     node: () => node,
     configIndex: () => membership.configIndex,
@@ -109,6 +111,7 @@ export async function startMember<State extends HostState>(
     state,
     log,
     transport,
+    firstReleasePeers,
     knownFile,
     peerIds: () => knownPeers(plan, state).flatMap((peer) => (peer.id === id ? [] : peer.id)),
     meet: (contacts) => membership.meet(contacts),

@@ -22,6 +22,8 @@ export interface AdmittingMember {
   readonly configIndex: number;
   readonly witness: Pick<IncarnationHistory, 'admits'>;
   readonly founding?: Pick<BootstrapIdentity, 'objection'>;
+  /** Knows which releases may run beside this one. */
+  readonly releases?: { admits(hello: PeerHello): boolean };
   /** 0 if it knows none. */
   readonly leader: number;
   /** True while authentication is enabled, or if this member has a cluster secret. */
@@ -41,6 +43,7 @@ export function admit(member: AdmittingMember, hello: PeerHello): Verdict {
   if (!isKnown && !isAhead(hello, member)) return { ok: false, reason: 'unknown-member' };
   if (mustBeDialled(hello, member)) return { ok: false, reason: 'busy' };
   if (!witness.admits(hello)) return { ok: false, reason: 'rolled-back' };
+  if (member.releases?.admits(hello) === false) return { ok: false, reason: 'protocol-range' };
   return isKnown ? { ok: true } : { ok: true, guest: true };
 }
 

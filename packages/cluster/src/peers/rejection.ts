@@ -19,7 +19,9 @@ export type MemberRejection =
   /** Another running process uses a copy of its data directory, or the original of which its own is a copy. */
   | 'directory-in-use'
   /** Its data directory is an older copy of itself. */
-  | 'rolled-back';
+  | 'rolled-back'
+  /** It is being upgraded, and another member runs 0.1.0. */
+  | 'first-release';
 
 /**
  * Derives the rejection from another member's refusal of a stream, which may be ahead of the log here. Null if it may

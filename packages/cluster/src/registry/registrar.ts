@@ -7,6 +7,7 @@
 import type { Policy, StandbyPurpose, StandbyView, Verdict } from '@understudy/membership';
 import type { KeptData } from '../identity/set-aside-data.js';
 import type { LocalMember } from '../member/local-member.js';
+import { RUNS_FIRST_RELEASE, standbyRunsFirstRelease } from '../peers/first-release.js';
 import { formatId, parseId } from '../records/member-id.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
 import type { StandbyRecord, StandbyReportRecord } from '../records/standby-record.js';
@@ -39,6 +40,8 @@ export class Registrar implements StandbyRegistry {
   readonly #watchers = new Map<StandbyStream, string>();
   /** When each registered standby was last connected, on the clock of `performance.now()`. */
   readonly #heardAtMs = new Map<string, number>();
+  /** The standbys of 0.1.0 that the log has named. */
+  readonly #warnedOf = new Set<string>();
   /** A report that must be written is answered only after the write. */
   readonly #writer: RegistryWriter;
   readonly #pushes = new TurnQueue<StandbyStream>((stream) => this.#push(stream));
@@ -170,9 +173,19 @@ export class Registrar implements StandbyRegistry {
     // A copy, since the bytes may be part of a larger buffer.
     stream.hostReport = raw.hostReport && new Uint8Array(raw.hostReport);
     const challenge = stream.examine(raw, this.#admission.trust.secrets);
+    if (standbyRunsFirstRelease(raw)) this.#warnOfFirstRelease(raw);
     if (!checked.ok) this.#remove(stream, 'refused', checked.text);
     else if (challenge !== null) this.#send(stream, { challenge, nextCheckMs: 0 });
     else this.#registerUnlessClone(stream, checked.report, raw.leaving);
+  }
+
+  #warnOfFirstRelease({ registration }: StandbyReport): void {
+    // Any process can send a report, so only registered standbys are logged.
+    const known = this.#member.state.standbys.get(registration);
+    if (known === undefined || this.#warnedOf.has(registration)) return;
+    this.#warnedOf.add(registration);
+    const fields = { code: 'old-release', standby: known.name };
+    this.#member.logger.warn(fields, `a standby is refused: ${RUNS_FIRST_RELEASE}`);
   }
 
   #registerUnlessClone(stream: StandbyStream, report: StandbyReportRecord, isLeaving: boolean): void {

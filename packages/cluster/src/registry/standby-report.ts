@@ -2,6 +2,7 @@
 
 import type { StandbyView } from '@understudy/membership';
 import type { KeptData } from '../identity/set-aside-data.js';
+import { RUNS_FIRST_RELEASE, standbyRunsFirstRelease } from '../peers/first-release.js';
 import { formatId, isId } from '../records/member-id.js';
 import type { StandbyReport } from '../records/standby-messages.js';
 import type { StandbyReportRecord } from '../records/standby-record.js';
@@ -68,7 +69,7 @@ function refuse(raw: StandbyReport, clusterId: number): string | null {
   if (!areUrls(clientUrls)) return 'its client URLs cannot be used';
   if (raw.name.length > MAX_CHARACTERS || raw.zone.length > MAX_CHARACTERS) return 'its name or its zone is too long';
   if (minProtocol < 1 || maxProtocol < minProtocol) return `it supports protocol ${minProtocol} to ${maxProtocol}`;
-  return null;
+  return standbyRunsFirstRelease(raw) ? RUNS_FIRST_RELEASE : null;
 }
 
 function areUrls(urls: readonly string[]): boolean {

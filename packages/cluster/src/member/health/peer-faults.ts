@@ -1,4 +1,5 @@
 /** The members that this one cannot connect to, with causes that an operator has to fix on one of the two machines. */
+import { RUNS_FIRST_RELEASE } from '../../peers/first-release.js';
 import type { ClusterMember } from '../start-member.js';
 
 export interface UnreachableMember {
@@ -9,8 +10,13 @@ export interface UnreachableMember {
   readonly cause: string;
 }
 
-export function peerFaults({ state, transport }: Pick<ClusterMember, 'state' | 'transport'>): UnreachableMember[] {
+export function peerFaults({
+  state,
+  transport,
+  firstReleasePeers,
+}: Pick<ClusterMember, 'state' | 'transport' | 'firstReleasePeers'>): UnreachableMember[] {
   return state.members.list().flatMap(({ id, name }) => {
+    if (firstReleasePeers.has(id)) return [{ memberId: id, name, cause: RUNS_FIRST_RELEASE }];
     const fault = transport.peerDetails(id)?.fault ?? null;
     return fault === null ? [] : [{ memberId: id, name, cause: fault.cause }];
   });

@@ -1,0 +1,83 @@
+/**
+ * Looks for a running member of 0.1.0 before a start writes anything. A member that has joined with this release asks
+ * nobody. What this check misses, `FirstReleaseGuard` finds in the handshakes.
+ */
+
+import type { Disk } from '@understudy/store';
+import { deferred, withTimeout } from '@understudy/waiting';
+import { readLogIdentity } from '@understudy/wal-level';
+import { dataDirectoryOf } from '../directory/data-directory.js';
+import { readKnownMembers } from '../directory/known-members.js';
+import { readStandbyInfo } from '../directory/standby-info.js';
+import { relationTo } from '../identity/compare.js';
+import { clusterIn, type OwnCluster } from '../identity/identity.js';
+import { ownIdentity } from '../member/identity/own-identity.js';
+import type { Dials, IdentityOptions } from '../member/local-machine.js';
+import type { Destination } from '../net/addresses.js';
+import { askMachine, type MemberAnswer } from '../peers/ask-machine.js';
+import { type Answer, ASK_TIMEOUT_MS, someDestinations } from '../peers/discovery.js';
+import { isUpgraded } from '../peers/first-release.js';
+
+/** Once a member has answered, an unreachable one delays the start by no more than this. */
+const STRAGGLER_MS = 300;
+
+export interface FirstReleaseCheckDeps {
+  readonly disk: Disk;
+  readonly dials: Dials;
+  /** Whether the member says that it runs 0.1.0. Its peer port does not tell, so the host must ask. Never rejects. */
+  readonly runsFirstRelease: (member: MemberAnswer) => Promise<boolean>;
+}
+
+interface StoredCluster {
+  /** Null if the directory belongs to no cluster yet. */
+  readonly own: OwnCluster | null;
+  readonly urls: readonly string[];
+}
+
+/** Resolves with the peer URL of such a member, if one answers. Never rejects. */
+export async function findFirstRelease(
+  { disk, dials, runsFirstRelease }: FirstReleaseCheckDeps,
+  { dataDir, peerUrls, namedUrls }: Pick<IdentityOptions, 'dataDir' | 'peerUrls' | 'namedUrls'>,
+): Promise<string | undefined> {
+  // The start explains a directory that cannot be read.
+  const stored = await readStoredCluster(dataDir, disk).catch(() => null);
+  if (stored === null) return undefined;
+  const found = deferred<string>();
+  const answered = deferred<void>();
+  const asked = new Set(peerUrls);
+  const check = async (answer: Answer): Promise<void> => {
+    if (answer.kind !== 'member' || (stored.own !== null && relationTo(stored.own, answer.report) !== 'same')) return;
+    const others = askAll(urlsOf(answer.report.members));
+    if (await runsFirstRelease(answer)) found.resolve(answer.machine?.peerUrl ?? answer.url);
+    answered.resolve();
+    await others;
+  };
+  const askAt = async (destination: Destination): Promise<void> => {
+    await Promise.all((await askMachine(destination, dials.peer, dials.client)).map(check));
+  };
+  const ask = async (url: string): Promise<void> => {
+    if (asked.has(url)) return;
+    asked.add(url);
+    const destinations = await someDestinations(url, dials.peer);
+    if (typeof destinations !== 'string') await Promise.all(destinations.map(askAt));
+  };
+  const askAll = async (urls: readonly string[]): Promise<undefined> => void (await Promise.all(urls.map(ask)));
+  const outcome = Promise.race([found.promise, askAll([...namedUrls, ...stored.urls])]);
+  const cutShort = answered.promise.then(() => withTimeout(outcome, STRAGGLER_MS));
+  return withTimeout(Promise.race([outcome, cutShort]), ASK_TIMEOUT_MS);
+}
+
+/** Null if the member has completed its upgrade. */
+async function readStoredCluster(dataDir: string, disk: Disk): Promise<StoredCluster | null> {
+  const { member, wal } = dataDirectoryOf(dataDir);
+  const known = await readKnownMembers(member, disk);
+  if (isUpgraded(known?.ownProtocol)) return null;
+  const identity = await readLogIdentity({ directory: wal, disk });
+  if (identity !== null) return { own: ownIdentity(identity, known?.founders), urls: urlsOf(known?.members) };
+  const followed = (await readStandbyInfo(dataDir, disk))?.cluster;
+  return { own: followed ? clusterIn(followed) : null, urls: urlsOf(followed?.members) };
+}
+
+function urlsOf(members: readonly { readonly peerUrls: readonly string[] }[] = []): string[] {
+  return members.flatMap(({ peerUrls }) => peerUrls);
+}
