@@ -1,8 +1,10 @@
 /** What the chart renders from values and from what is installed. `e2e/chart.long.test.ts` installs it. */
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { lacks, lacksReleases, unpackRelease } from '@understudy/testbed';
+import { fileURLToPath } from 'node:url';
+import { lacks } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CHART, helm, type Manifest, type RenderOptions, render } from './render-chart.js';
 
@@ -40,6 +42,13 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     directory = mkdtempSync(join(tmpdir(), 'chart-'));
   });
   afterAll(() => rmSync(directory, { recursive: true }));
+
+  /** Unpacks the chart of that commit of 0.1.0. What it has installed must stay usable. */
+  function storedChart(commit: string): string {
+    const chart = mkdtempSync(join(directory, 'stored-'));
+    execFileSync('tar', ['-xzf', fileURLToPath(new URL(`charts/${commit}.tar.gz`, import.meta.url))], { cwd: chart });
+    return chart;
+  }
 
   function parentOf(chart: string, aliases: readonly string[]): string {
     const parent = mkdtempSync(join(directory, 'parent-'));
@@ -240,11 +249,10 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     });
   });
 
-  describe.skipIf(lacksReleases())('over a release of the chart 0.1.0', () => {
+  describe('over a release of the chart 0.1.0', () => {
     let released: string;
-    beforeAll(async () => {
-      await unpackRelease({ version: 5, commit: 'c6022d32' }, join(directory, '0.1.0'));
-      released = join(directory, '0.1.0/deploy/helm/understudy');
+    beforeAll(() => {
+      released = storedChart('c6022d32');
     });
 
     it.each([
@@ -260,11 +268,10 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     });
   });
 
-  describe.skipIf(lacksReleases())('over a release of the first chart', () => {
+  describe('over a release of the first chart', () => {
     let released: string;
-    beforeAll(async () => {
-      await unpackRelease({ version: 4, commit: 'c1fa51d8' }, join(directory, 'released'));
-      released = join(directory, 'released/deploy/helm/understudy');
+    beforeAll(() => {
+      released = storedChart('c1fa51d8');
     });
 
     const immutableFields = ({ metadata, spec }: Manifest) => ({ ...spec, name: metadata.name, template: null });

@@ -1,5 +1,7 @@
 // Runs the commands of the manual's pages on upgrades and recovery, on machines with a network of their own.
-import { type Block, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Block, LAST_RELEASE, lacks, lacksReleases, releasedServer } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import {
@@ -145,23 +147,26 @@ async function expectRestoredKey(operator: Operator, { adapt }: Setup): Promise<
   expect((await operator.attempt(2, adapt('ctl get hello --rev 3'))).stderr).toContain('has been compacted');
 }
 
-/** What the status says while the machines `waiting` still run 0.1.0. */
-function releasesLine(waiting: readonly number[], all: readonly number[]): RegExp {
-  if (waiting.length === 0) return new RegExp(`All machines run Understudy ${manifest.version}`);
+/** What the status says while the machines `waiting` still run the release `former`. */
+function releasesLine(former: string, waiting: readonly number[], all: readonly number[]): RegExp {
+  // This code has the number of the last release until it is released itself.
+  if (waiting.length === 0 || former === manifest.version)
+    return new RegExp(`All machines run Understudy ${manifest.version}`);
   const names = (machines: readonly number[]): string => `n${machines.toSorted().join(', n')}`;
   const upgraded = all.filter((n) => !waiting.includes(n));
-  return new RegExp(`Releases: 0.1.0 on ${names(waiting)}; ${manifest.version} on ${names(upgraded)}\\.`);
+  return new RegExp(`Releases: ${former} on ${names(waiting)}; ${manifest.version} on ${names(upgraded)}\\.`);
 }
 
 describeManual('upgrades and recovery', () => {
   it.skipIf(lacksReleases())('upgrades from the last release, and rolls back', async () => {
-    const former = await releasedServer(releaseOf(4));
+    const former = await releasedServer(LAST_RELEASE);
     const operator = await Operator.of(3);
     const next = read('upgrade.md');
     const [upgrade, check, goBack] = [next().commands, next().commands, next().commands];
-    async function install(n: number, block: string): Promise<void> {
+    async function install(n: number, block: string, release: 'this' | 'last'): Promise<void> {
       const asked = await operator.run(n, `sudo() { echo "$@"; }\n${block}`);
-      if (asked.includes(`-${manifest.version}.tgz`)) operator.installed.delete(n);
+      expect(asked).toContain(release === 'this' ? `-${manifest.version}.tgz` : '.tgz');
+      if (release === 'this') operator.installed.delete(n);
       else operator.installed.set(n, former);
       await operator.server(n).stop();
       await operator.follow(START_PLAIN, { on: [n] });
@@ -171,9 +176,9 @@ describeManual('upgrades and recovery', () => {
     for (const n of [1, 2, 3]) operator.installed.set(n, former);
     await operator.follow(START_PLAIN);
 
-    for (const n of [1, 2, 3]) await install(n, upgrade);
+    for (const n of [1, 2, 3]) await install(n, upgrade, 'this');
     await operator.sees(1, /the cluster has version \d+, not yet \d+/, check);
-    for (const n of [3, 1, 2]) await install(n, goBack);
+    for (const n of [3, 1, 2]) await install(n, goBack, 'last');
     expect(await operator.follow(check)).not.toContain('not yet');
     expect(JSON.parse(await operator.run(1, 'ctl get count/ --prefix -w json'))).toMatchObject({ count: 6 });
   });
@@ -181,7 +186,8 @@ describeManual('upgrades and recovery', () => {
   it.skipIf(lacksReleases() || SECURE.isSkipped)(
     'upgrades a secured cluster with no refused call and no problem',
     async () => {
-      const former = await releasedServer({ version: 5, commit: '8ff52d69' });
+      const former = await releasedServer(LAST_RELEASE);
+      const { version } = JSON.parse(readFileSync(join(former, '../../package.json'), 'utf8'));
       const operator = await Operator.of(5);
       const machines = [4, 1, 2, 3];
       const start = withFlags(START_WITH_TLS, '--trusted-ca-file ca.crt');
@@ -194,7 +200,11 @@ describeManual('upgrades and recovery', () => {
         await operator.server(n).stop();
         await operator.follow(start, { on: [n] });
         await operator.sees(5, /^(?!.*PROBLEMS).*Healthy.*n4 +standby +ready/s, `${ctl} 10.0.0.1:2379 status`);
-        await operator.sees(5, releasesLine([...operator.installed.keys()], machines), `${ctl} 10.0.0.1:2379 status`);
+        await operator.sees(
+          5,
+          releasesLine(version, [...operator.installed.keys()], machines),
+          `${ctl} 10.0.0.1:2379 status`,
+        );
         for (const at of machines) await operator.run(5, `${ctl} 10.0.0.${at}:2379 put hello ${n}`);
         // The new release then leads machines of the former one.
         await operator.run(5, `${ctl} 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 move-leader n1`);

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { lacksReleases } from '@understudy/testbed';
+import { LAST_RELEASE, lacksReleases } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { blocksOf, describeManual, Operator } from './manual.js';
 
@@ -210,12 +210,16 @@ describeManual('the systemd service', () => {
   it.skipIf(lacksReleases())('takes over a service that was set up by hand, with its own settings', async () => {
     const operator = await loneHost();
     for (const name of ['understudy.service', 'understudy.env']) {
-      writeFileSync(join(operator.home(1), name), execFileSync('git', ['show', `de063485:deploy/systemd/${name}`]));
+      writeFileSync(
+        join(operator.home(1), name),
+        execFileSync('git', ['show', `${LAST_RELEASE.commit}:deploy/systemd/${name}`]),
+      );
     }
     await operator.run(
       1,
       `sudo sh -ec '
         useradd --system --uid 379 --home-dir /var/lib/understudy --shell /usr/sbin/nologin understudy
+        sed -i /^#/d understudy.service
         install -m 644 understudy.service /etc/systemd/system/
         install -D -m 600 understudy.env ${ENVIRONMENT}
         cp -rp cluster /etc/understudy/

@@ -3,6 +3,7 @@
 import { mkdirSync, renameSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import {
+  LAST_RELEASE,
   lacksReleases,
   releasedServer,
   seededRandom,
@@ -165,9 +166,9 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
     await hosts.expectOldData([1]);
   });
 
-  it.skipIf(lacksReleases())('holds its first machines if one on each side runs this release', async () => {
+  it.skipIf(lacksReleases())('holds its first machines during an upgrade from the last release', async () => {
     const hosts = await FolderHosts.create(6, BY_ADDRESS);
-    const former = await releasedServer({ version: 5, commit: 'de063485' });
+    const former = await releasedServer(LAST_RELEASE);
     for (const n of [1, 2, 4, 5]) hosts.installed.set(n, former);
     await replaceFirstMachines(hosts);
     await hosts.sees(4, 'move-leader n4', /./);

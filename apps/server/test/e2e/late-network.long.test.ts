@@ -1,5 +1,5 @@
 /** The network or DNS comes after the servers. The only right outcomes are the old data, or a wait that says why. */
-import { lacks, lacksReleases, releasedServer, reportLack, waitUntil, whyNoMachines } from '@understudy/testbed';
+import { lacks, reportLack, waitUntil, whyNoMachines } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import { LateSite } from './late-site.js';
 
@@ -93,29 +93,6 @@ describe.skipIf(whyNot !== undefined || lacks('ip'))('with a late network', { ti
     await change('add');
     await site.each((one) => one.joined());
     await site.serves(['[fd00::1]', '[fd00::2]']);
-  });
-
-  it.skipIf(lacksReleases())('members give up the wrong addresses that de063485 has stored', async () => {
-    const released = await releasedServer({ version: 5, commit: 'de063485' });
-    const site = await fourVoters();
-    for (const machine of [site.at(3), site.at(4)]) {
-      for (const wrong of ['0.0.0.0', `192.168.0.${machine.n}`]) {
-        await machine.stop();
-        await machine.address('delete');
-        if (wrong !== '0.0.0.0') await machine.addPublicInterface();
-        machine.startProgram(released, site.folderFlag);
-        await machine.logs(/"serving"/);
-        await machine.address('add');
-        await machine.logs(new RegExp(`${wrong}:2380.*published the new peer URL`));
-
-        await machine.stop();
-        await machine.address('delete');
-        machine.start(site.folderFlag);
-        await machine.waits(/reaches none of/);
-        await machine.address('add');
-        await site.serves(ALL);
-      }
-    }
   });
 
   it('a real change of address moves a machine after a minute, but never to an interface that leads nowhere', async () => {

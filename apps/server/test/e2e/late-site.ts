@@ -57,13 +57,8 @@ export class LateMachine {
   }
 
   start(...flags: string[]): void {
-    this.startProgram(SERVER_BIN, ...flags);
-  }
-
-  /** Starts the server of any release. */
-  startProgram(script: string, ...flags: string[]): void {
     const own = [`--data-dir=${join(this.directory, `n${this.n}`)}`, '--ballast-bytes=0', '--bcrypt-cost=4'];
-    this.#server = new ServerProcess('nsenter', [...this.entering, process.execPath, script, ...own, ...flags]);
+    this.#server = new ServerProcess('nsenter', [...this.entering, process.execPath, SERVER_BIN, ...own, ...flags]);
     this.#server.start();
   }
 

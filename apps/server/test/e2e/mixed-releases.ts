@@ -8,7 +8,7 @@ import { expect } from 'vitest';
 import { seen, setPolicy } from './ladder-status.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
-/** Short intervals, so that logs are compacted, snapshots sent and members compared within seconds. All releases take them. */
+/** Short intervals, so that logs are compacted, snapshots sent and members compared within seconds. */
 const FLAGS = [
   '--ballast-bytes=0',
   '--snapshot-count=200',
@@ -119,7 +119,7 @@ export class MixedCluster {
   }
 }
 
-export async function run(member: TestMember, script = SERVER_BIN, flags: readonly string[] = []): Promise<void> {
+async function run(member: TestMember, script = SERVER_BIN, flags: readonly string[] = []): Promise<void> {
   member.process.useScript(script);
   member.process.start(flags);
   await member.process.answers(`${member.clientUrl}/health`);

@@ -1,26 +1,19 @@
-/** Upgrades from each released commit, built from git, and the ways back. It prints what was found after each step. */
+/** Upgrades from the last release, built from git, and the ways back. It prints what was found after each step. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { NEWEST_CLUSTER_VERSION as NEWEST } from '@understudy/cluster/internal/tables';
-import {
-  lacksReleases,
-  RELEASES,
-  type Release,
-  releasedServer,
-  SERVER_BIN,
-  type TestMember,
-} from '@understudy/testbed';
+import { LAST_RELEASE, lacksReleases, releasedServer, SERVER_BIN, type TestMember } from '@understudy/testbed';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ladderStatus, seen, setPolicy, voted } from './ladder-status.js';
-import { filesIn, MixedCluster, run } from './mixed-releases.js';
+import { filesIn, MixedCluster } from './mixed-releases.js';
 
 const TIMEOUT_MS = 600_000;
-const EARLIER = RELEASES.filter(({ version }) => version < NEWEST);
+const { version } = LAST_RELEASE;
 const AT_ONCE = '--cluster-version-delay=0';
 
 let mixed: MixedCluster;
-const scripts = new Map<number, string>();
-const scriptOf = (version: number): string => scripts.get(version) ?? SERVER_BIN;
+/** The executable of the last release. */
+let earlier: string;
 const rows: string[] = [];
 
 async function check(step: string): Promise<void> {
@@ -37,16 +30,17 @@ function isMarked({ dataDir }: TestMember): boolean {
   return existsSync(join(dataDir, 'member', 'wal', 'identity', `format-${NEWEST}`));
 }
 
-/** Starts a release that must stop by itself. */
-async function expectStop({ process }: TestMember, version: number): Promise<void> {
-  process.useScript(scriptOf(version));
+/** Starts the last release, which must refuse the directory. */
+async function expectStop({ process }: TestMember): Promise<void> {
+  process.useScript(earlier);
   process.start();
-  expect((await process.exited()).code).toBeGreaterThan(0);
+  expect((await process.exited()).code).toBe(1);
+  expect(process.output.split('\n').at(-1)).toContain(`has format ${NEWEST}`);
 }
 
 describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
-    for (const release of EARLIER) scripts.set(release.version, await releasedServer(release));
+    earlier = await releasedServer(LAST_RELEASE);
   }, TIMEOUT_MS);
 
   afterEach(async () => {
@@ -54,8 +48,7 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     await mixed.stop();
   });
 
-  it.each(EARLIER)('of version $version goes forward and back until its version is raised', async ({ version }) => {
-    const earlier = scriptOf(version);
+  it('of the last release goes forward and back until its version is raised', async () => {
     mixed = await MixedCluster.start(earlier);
     const { members } = mixed.cluster;
     const [first, second, third] = members as [TestMember, TestMember, TestMember];
@@ -89,15 +82,13 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     await check(`${version} → ${NEWEST}, all killed in turn, version raised`);
     await mixed.stopAll('SIGKILL');
     const before = filesIn(mixed.cluster.directory);
-    for (const release of EARLIER) await Promise.all(members.map((member) => expectStop(member, release.version)));
+    await Promise.all(members.map(expectStop));
     expect(filesIn(mixed.cluster.directory)).toEqual(before);
     await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check(`${NEWEST} → all earlier versions, which stop and change no byte, → ${NEWEST}`);
+    await check(`${NEWEST} → ${version}, which stops and changes no byte, → ${NEWEST}`);
   });
 
-  it.each(RELEASES)('of $commit activates standbys of both releases during an upgrade', async (release) => {
-    const { version } = release;
-    const earlier = await releasedServer(release);
+  it('activates standbys of both releases during an upgrade', async () => {
     mixed = await MixedCluster.start(earlier);
     const { cluster, client } = mixed;
     const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
@@ -108,8 +99,8 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
       process.start();
     }
     await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
-    // Users are on, and from that version on a machine without the cluster's secret needs this.
-    if (version >= 3) for (const { name } of machines) await client.ladder.standbyApprove(name);
+    // Authentication is enabled, so a machine without the cluster's secret needs this.
+    for (const { name } of machines) await client.ladder.standbyApprove(name);
     await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
     await setPolicy(client, { activeSize: '5' });
     await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
@@ -119,20 +110,19 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
   });
 
   it('of the last release goes forward and back with its standbys, which are activated afterwards', async () => {
-    const last = await releasedServer(RELEASES.at(-1) as Release);
-    mixed = await MixedCluster.start(last);
+    mixed = await MixedCluster.start(earlier);
     const { cluster, client } = mixed;
     const voters = [...cluster.members];
     const join = `--join=${voters.map(({ peerUrl }) => peerUrl).join(',')}`;
     const standbys = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
     await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
     for (const { process } of standbys) {
-      process.useScript(last);
+      process.useScript(earlier);
       process.start();
     }
     await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
     for (const { name } of standbys) await client.ladder.standbyApprove(name);
-    for (const script of [SERVER_BIN, last]) {
+    for (const script of [SERVER_BIN, earlier]) {
       await mixed.roll(voters, script, 'SIGTERM');
       for (const { process, clientUrl } of standbys) {
         await process.end('SIGTERM');
@@ -145,30 +135,5 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     await setPolicy(client, { activeSize: '5' });
     await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
     await check('the last release → this one → back, with two standbys');
-  });
-
-  it('keeps its log if all members go from version 2 back to 1, which does not work, and then forward', async () => {
-    mixed = await MixedCluster.start(scriptOf(1));
-    const { members } = mixed.cluster;
-    await mixed.roll(members, scriptOf(2), 'SIGTERM');
-    await check('1 → 2, all in turn');
-    await mixed.stopAll('SIGKILL');
-    for (const { process } of members) {
-      process.useScript(scriptOf(1));
-      process.start();
-    }
-    await seen('version 1 has begun empty logs', async () =>
-      members.every(({ process }) => /the log is damaged/.test(process.output)),
-    );
-    await Promise.all(members.map(({ process, peerUrl }) => process.answers(`${peerUrl}/members`)));
-    await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check(`2 → 1, all killed at once, → ${NEWEST}`);
-
-    // Now the directory says that it is not for that release.
-    const [first] = members as [TestMember];
-    await first.process.end('SIGKILL');
-    await expectStop(first, 1);
-    await run(first);
-    await check(`${NEWEST} → 1, which stops, → ${NEWEST}`);
   });
 });

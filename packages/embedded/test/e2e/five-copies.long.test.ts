@@ -4,18 +4,23 @@
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
-import { lacksReleases, reportLack, seededRandom, sized, waitUntil, whyNoMachines } from '@understudy/testbed';
+import {
+  LAST_RELEASE,
+  lacksReleases,
+  releasedPackage,
+  reportLack,
+  seededRandom,
+  sized,
+  waitUntil,
+  whyNoMachines,
+} from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Copy, Fleet, RECOVERY_MS } from './fleet.js';
 import { install } from './installed.js';
 import { journalTime } from './journal.js';
-import { releasedPackage } from './released-package.js';
 
 const random = seededRandom();
 const RUN_MS = Number(process.env['SOAK_SECONDS'] ?? sized({ smallest: 60, full: 180 })) * 1000;
-/** The first with generations. */
-const RELEASE = { version: 5, commit: 'c6022d32' };
 const LONGER_THAN_GONE_MS = 50_000;
 const BETWEEN_FAULTS_MS = 3000;
 
@@ -145,7 +150,7 @@ function victims(fleet: Fleet): [Copy, Copy, ...Copy[]] {
 }
 
 it.skipIf(cannotRun)('five copies keep their promises', { timeout: RUN_MS + 1_200_000 }, async () => {
-  const released = pathToFileURL(join(await releasedPackage(RELEASE), 'dist/index.js')).href;
+  const released = await releasedPackage(LAST_RELEASE, 'embedded');
   const folder = await install();
   console.log(`the journal is in ${folder}, which stays if the test fails`);
   const fleet = await Fleet.create(folder);

@@ -14,12 +14,20 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, lacksReleases, Machines, waitUntil, whyNoMachines } from '@understudy/testbed';
+import { fileURLToPath } from 'node:url';
+import {
+  freePorts,
+  LAST_RELEASE,
+  lacksReleases,
+  Machines,
+  releasedPackage,
+  waitUntil,
+  whyNoMachines,
+} from '@understudy/testbed';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterStatus } from '../../src/index.js';
 import { ROOT, run } from './installed.js';
 import { isRunning } from './observations.js';
-import { releasedPackage } from './released-package.js';
 
 const FIXTURES = join(import.meta.dirname, '../fixtures/frameworks');
 const NEST = ['@nestjs/common@11', '@nestjs/core@11', '@nestjs/platform-express@11', 'typescript@5', '@types/node@20'];
@@ -33,6 +41,11 @@ let home: string;
 /** A project with everything but Next.js. */
 let app: string;
 let env: NodeJS.ProcessEnv;
+
+/** Resolves with the folder of this package in the last release. */
+async function lastRelease(): Promise<string> {
+  return fileURLToPath(new URL('..', await releasedPackage(LAST_RELEASE, 'embedded')));
+}
 
 beforeAll(async () => {
   home = mkdtempSync(join(tmpdir(), 'frameworks-'));
@@ -200,17 +213,17 @@ describe('two workers of pm2', () => {
 
   describe.skipIf(lacksReleases())('keep their data', { timeout: 900_000 }, () => {
     it.runIf(process.platform === 'linux')('in a rollout from the previous release, and its rollback', async () => {
-      await deploy('r1', await releasedPackage());
+      await deploy('r1', await lastRelease());
       await deploy('r2', installed());
       await deploy('r2', installed());
-      await deploy('r1', await releasedPackage());
-      await deploy('r1', await releasedPackage());
+      await deploy('r1', await lastRelease());
+      await deploy('r1', await lastRelease());
     });
 
     it('in a rollback in place, of a cluster that this release has bootstrapped', async () => {
       await deploy('r1', installed());
-      await deploy('r1', await releasedPackage());
-      await deploy('r1', await releasedPackage());
+      await deploy('r1', await lastRelease());
+      await deploy('r1', await lastRelease());
     });
   });
 });
@@ -274,7 +287,7 @@ describe.skipIf((await whyNoMachines()) !== undefined)('three machines', () => {
     async () => {
       const previous = mkdtempSync(join(home, 'previous-'));
       mkdirSync(join(previous, 'node_modules/@understudy'), { recursive: true });
-      symlinkSync(await releasedPackage(), join(previous, 'node_modules/@understudy/embedded'));
+      symlinkSync(await lastRelease(), join(previous, 'node_modules/@understudy/embedded'));
       cpSync(join(FIXTURES, 'copy.cjs'), join(previous, 'copy.cjs'));
       const peers = ALL.map((n) => `10.0.0.${n}`);
       const copies = ALL.map((n) => startCopy(n, { peers }, previous));

@@ -5,7 +5,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cacheFolder, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
+import { cacheFolder, LAST_RELEASE, lacks, lacksReleases, releasedServer } from '@understudy/testbed';
 import { buildImage } from '../container-image.js';
 import { ROOT } from '../deploy-files.js';
 import { lacksRoot } from '../lacks-root.js';
@@ -47,7 +47,7 @@ export async function buildParts(directory: string, scenarios: readonly string[]
 }
 
 async function buildReleased(directory: string): Promise<Released> {
-  const checkout = join(await releasedServer(releaseOf(4)), '../../../..');
+  const checkout = join(await releasedServer(LAST_RELEASE), '../../../..');
   await mkdir(directory);
   return { chart: join(checkout, CHART), image: await buildImage(directory, checkout) };
 }

@@ -3,11 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
+  LAST_RELEASE,
   lacks,
   lacksReleases,
   Machines,
-  RELEASES,
-  type Release,
   releasedServer,
   SERVER_BIN,
   seededRandom,
@@ -98,7 +97,7 @@ describe.skipIf(isMissing)('with a list of hosts, HAProxy, or a local standby', 
     }));
 
   it.skipIf(lacksReleases())('programs work through an upgrade from the last release', async (context) => {
-    const last = await releasedServer(RELEASES.at(-1) as Release);
+    const last = await releasedServer(LAST_RELEASE);
     await tryPrograms(context, WITH_LOGIN, last, async ({ site, operator, start }) => {
       await start(GoWorker);
       await operator.addSpareLearner();

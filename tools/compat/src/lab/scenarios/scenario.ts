@@ -7,7 +7,7 @@ export interface Scenario {
   readonly run: (trial: Trial) => Promise<void>;
   /** It affects the whole control plane or needs all cores, so no other runs beside it. */
   readonly alone?: true;
-  /** It needs the chart and the image of an earlier release. */
+  /** It needs the chart and the image of the last release. */
   readonly usesReleased?: true;
   /** Default: 3. */
   readonly mostVoters?: number;

@@ -1,4 +1,4 @@
-/** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from an earlier release. */
+/** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from the last release. */
 import { strict as assert } from 'node:assert';
 import { follow, syncWithoutLookup } from '../follow-manual.js';
 import { RELEASED_TAG } from '../lab.js';
@@ -6,7 +6,16 @@ import { CLUSTER_DOMAINS } from '../network.js';
 import { CHART } from '../release.js';
 import * as releaseSteps from '../release-steps.js';
 import * as steps from '../steps.js';
+import type { Trial } from '../trial.js';
 import type { Scenario } from './scenario.js';
+
+async function keepsStorageDefaults(trial: Trial, upgrade: () => Promise<unknown>): Promise<void> {
+  const { release } = trial;
+  await release.until('the cluster record exists', () => release.recorded('clusterId').then(Boolean));
+  const before = await release.recorded('storageDefaults');
+  await trial.step('upgrade of chart and server', upgrade);
+  assert.equal(await release.recorded('storageDefaults'), before);
+}
 
 export const WHOLE_RELEASE_SCENARIOS: readonly Scenario[] = [
   {
@@ -16,12 +25,7 @@ export const WHOLE_RELEASE_SCENARIOS: readonly Scenario[] = [
       const { release } = trial;
       await release.shell(`helm install understudy ${release.lab.released?.chart} --set image.tag=${RELEASED_TAG}`);
       await trial.startWriter();
-      const storageFlags = () => String(release.pods[0]?.spec.containers[0].args).match(/(compaction|quota)[^,]*/g);
-      const before = storageFlags();
-      await trial.step('upgrade of chart and server', () => follow(release, 'Upgrade'));
-      await release.until('the cluster record exists', () => release.recorded('clusterId').then(Boolean));
-      assert.deepEqual(storageFlags(), before);
-      assert.notEqual(await release.recorded('storageDefaults'), 'true');
+      await keepsStorageDefaults(trial, () => follow(release, 'Upgrade'));
       await steps.loseVolume(trial, 0);
     },
   },
@@ -33,10 +37,7 @@ export const WHOLE_RELEASE_SCENARIOS: readonly Scenario[] = [
       await follow(release, 'GitOps');
       await syncWithoutLookup(release, `${release.lab.released?.chart} --set image.tag=${RELEASED_TAG}`);
       await trial.startWriter();
-      const compacts = String(release.pods[0]?.spec.containers[0].args).includes('auto-compaction');
-      await trial.step('upgrade of chart and server', () => syncWithoutLookup(release, CHART));
-      const isKept = async () => (await release.recorded('storageDefaults')) === String(compacts);
-      await release.until('the store has kept its defaults', isKept);
+      await keepsStorageDefaults(trial, () => syncWithoutLookup(release, CHART));
     },
   },
   {
