@@ -824,9 +824,6 @@ importers:
       '@microsoft/api-extractor':
         specifier: ^7.61.0
         version: 7.61.0(@types/node@26.6.6)
-      '@understudy/testbed':
-        specifier: workspace:*
-        version: link:../testbed
       typescript:
         specifier: 'catalog:'
         version: 5.9.3

@@ -107,6 +107,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/wal-level/test/move-records.test.ts',
   'tools/compat/test/alert-rules.test.ts',
   'tools/compat/test/chart-values.test.ts',
+  'tools/compat/test/e2e/released-examples/examples.test.ts',
   'tools/compat/test/runbook.test.ts',
   'tools/conformance/test/e2e/etcdctl.test.ts',
   'tools/conformance/test/e2e/fuzz.test.ts',
