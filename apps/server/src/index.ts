@@ -7,7 +7,7 @@ export { type DiscoveredHosts, discoverHosts } from './config/discovered-hosts.j
 export type { ServerOptions } from './config/server-options.js';
 export { type Environment, systemEnvironment } from './environment.js';
 export type { LeaveResult } from './modes/shutdown.js';
-export { type ListeningServer, RemovedError, type RunningServer, type ServerEnd } from './running-server.js';
+export { RemovedError, type RunningServer, type ServerEnd } from './running-server.js';
 export type { ServerLogger, StartOptions } from './start-options.js';
 export { type ServerDeps, startServer } from './start-server.js';
 export { createLogger, type Logger } from './telemetry/logger.js';

@@ -17,11 +17,16 @@ export type ServerEnd =
   /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
   | { readonly kind: 'failed'; readonly error: unknown };
 
-export interface RunningServer {
+/** `await using` stops it at the end of the block. */
+export interface RunningServer extends AsyncDisposable {
   /** 0 on a standby. */
   readonly memberId: number;
   /** Where it listens for clients, with the ports that the system chose. */
   readonly clientUrls: readonly string[];
+  /** Where it listens for other members, with the ports that the system chose. */
+  readonly peerUrls: readonly string[];
+  /** The same for `listenMetricsUrls`. */
+  readonly metricsUrls: readonly string[];
   /** Null while it waits to bootstrap a cluster, between two modes, and after the end. */
   readonly mode: 'peer' | 'standby' | null;
   /** Resolves when the process takes part in its cluster, as a member or a registered standby; that needs a leader. */
@@ -33,14 +38,6 @@ export interface RunningServer {
    * `leaveOnStop`, and if its replica is scaled away, the member leaves first.
    */
   stop(): Promise<void>;
-}
-
-/** A running server with all of its URLs. `await using` stops it at the end of the block. */
-export interface ListeningServer extends RunningServer, AsyncDisposable {
-  /** Where it listens for other members, with the ports that the system chose. */
-  readonly peerUrls: readonly string[];
-  /** The same for `listenMetricsUrls`. */
-  readonly metricsUrls: readonly string[];
   /**
    * Hands over leadership and vote, and then ends the server; its address may return. If the member has not left within
    * `timeoutMs` (default: `leaveTimeoutMs`), or is the last machine, the server keeps running. Call it only if the

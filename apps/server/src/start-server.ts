@@ -15,7 +15,7 @@ import type { Attachment, AttachmentHost } from './modes/attachment.js';
 import { Ports } from './modes/ports.js';
 import { Shutdown } from './modes/shutdown.js';
 import { attachPod } from './pod/attach-pod.js';
-import type { ListeningServer, RunningServer } from './running-server.js';
+import type { RunningServer } from './running-server.js';
 import { explainFailure, Server } from './server.js';
 import { resolveStart, type StartOptions } from './start-options.js';
 import type { Logger } from './telemetry/logger.js';
@@ -39,10 +39,10 @@ export interface ServerDeps {
  * ConfigError if an option, a port or the data directory cannot be used, and with RemovedError if the member was removed
  * from its cluster and must not become a standby. Nothing is left open then.
  */
-export function startServer(options: StartOptions): Promise<ListeningServer>;
+export function startServer(options: StartOptions): Promise<RunningServer>;
 /** The same, with the result of `resolveConfig`. Errors name flags. */
 export function startServer(deps: ServerDeps, config: Config): Promise<RunningServer>;
-export async function startServer(first: StartOptions | ServerDeps, given?: Config): Promise<ListeningServer> {
+export async function startServer(first: StartOptions | ServerDeps, given?: Config): Promise<RunningServer> {
   if (given !== undefined) return openServer(first as ServerDeps, given);
   try {
     const { logger, config } = await resolveStart(first);
@@ -56,7 +56,7 @@ export async function startServer(first: StartOptions | ServerDeps, given?: Conf
 }
 
 /** If it fails, nothing is left open. */
-async function openServer(deps: ServerDeps, given: Config): Promise<ListeningServer> {
+async function openServer(deps: ServerDeps, given: Config): Promise<RunningServer> {
   const { logger, environment: unconfined = systemEnvironment, routes, replicaSet, generations, onMode } = deps;
   const { statefulSet: pod, peerTls, clusterDir } = given;
   const environment = pod ? confineToNamespace(unconfined, pod) : unconfined;
@@ -84,7 +84,7 @@ async function openServer(deps: ServerDeps, given: Config): Promise<ListeningSer
   }
 }
 
-function publicFace(server: Server, shutdown: Shutdown): ListeningServer {
+function publicFace(server: Server, shutdown: Shutdown): RunningServer {
   return {
     get memberId() {
       return server.mode?.memberId ?? 0;

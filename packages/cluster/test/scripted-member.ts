@@ -58,7 +58,7 @@ class ScriptedNode extends EventEmitter {
 
   status(): object {
     const { confState, index: confIndex } = this.#state.applied;
-    const healthy = { answeredMs: 0, state: 'replicate', match: 9000, recovering: false };
+    const healthy = { answeredMs: 0, state: 'replicate', match: 9000, recovering: false, behindMs: 0 };
     const peers = memberIds(confState).map((id) => ({
       id,
       isLearner: confState.learners.includes(id),
@@ -67,7 +67,7 @@ class ScriptedNode extends EventEmitter {
     }));
     const log = { lastIndex: 9000, commit: performance.now(), committedInTerm: true, recovering: null };
     const role = { id: this.id, leader: this.leader, term: this.term, transferee: 0 };
-    return { ...role, ...log, confState, confIndex, peers, loopLagMs: 0, ...this.own };
+    return { ...role, ...log, confState, confIndex, peers, loopLagMs: 0, uncommittedMs: 0, ...this.own };
   }
 
   remove(nodeId: number): Promise<void> {

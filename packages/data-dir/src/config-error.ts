@@ -12,7 +12,7 @@ interface ConfigErrorOptions extends ErrorOptions {
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   /** `in-use`: another process has the port or the directory, so a retry may succeed. Otherwise `invalid`. */
-  readonly code?: string;
+  readonly code: string;
   /** The setting at fault, or the first of several: `data-dir`, or `dataDir` for a program that gave options. */
   readonly option?: string | undefined;
   /** What is wrong with `option`: the message without that name. */

@@ -24,7 +24,7 @@ export interface EtcdData {
   /** The raised alarms: `NOSPACE`, or `CORRUPT` if the members had different data. */
   readonly alarms: readonly string[];
   /** `CORRUPT` is raised only for ids that never were members: it is the fence of a migration, and the data is intact. */
-  readonly isFenced?: boolean;
+  readonly isFenced: boolean;
   /**
    * All changes in order, in batches; each call begins again. It may find damage as late as at its end, and then throws
    * an EtcdDataError: use no change for good before that. `onBump` gets the revision of each entry without a key, which

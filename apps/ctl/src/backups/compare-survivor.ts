@@ -62,7 +62,7 @@ export function comparisonLines(survivor: Position, chains: readonly Chain[]): s
 }
 
 /** Null if the survivor has everything. Revisions alone do not show that: users, roles and leases change without one. */
-function leadOf({ lastRevision, lastIndex = Infinity }: Chain, survivor: Position): string | null {
+function leadOf({ lastRevision, lastIndex }: Chain, survivor: Position): string | null {
   if (lastRevision > survivor.revision) return `NEWER than this member, which has revision ${survivor.revision}`;
   if (survivor.salvage) return 'may have keys that the salvage loses';
   const committed = Math.min(survivor.knownCommitted, survivor.lastIndex);

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ctl } from '../../../ctl/test/ctl-output.js';
-import type { ListeningServer } from '../../src/running-server.js';
+import type { RunningServer } from '../../src/running-server.js';
 import type { StartOptions } from '../../src/start-options.js';
 import { startServer } from '../../src/start-server.js';
 import { HAS_OWN_HOST } from '../security/secured-cluster.js';
 
 describe.runIf(HAS_OWN_HOST)('an empty listed machine', () => {
-  const servers: ListeningServer[] = [];
+  const servers: RunningServer[] = [];
   let root: string;
   let network: string;
   let warnings: string[];
@@ -21,7 +21,7 @@ describe.runIf(HAS_OWN_HOST)('an empty listed machine', () => {
   const ctlAt = (n: number, ...args: string[]): Promise<string> =>
     ctl(`--cluster-dir=${join(root, 'cluster')}`, `--endpoints=${network}.${n}:2379`, ...args);
 
-  async function start(n: number, options: StartOptions = {}): Promise<ListeningServer> {
+  async function start(n: number, options: StartOptions = {}): Promise<RunningServer> {
     const note = (_fields: object, text: string): void => void warnings.push(`n${n}: ${text}`);
     const server = await startServer({
       name: `n${n}`,

@@ -3,12 +3,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, waitUntil } from '@understudy/testbed';
-import { type ListeningServer, type StartOptions, startServer } from '../../src/index.js';
+import { type RunningServer, type StartOptions, startServer } from '../../src/index.js';
 
 export class Replicas {
   /** Null while the orchestrator does not answer. */
   wanted: number | null = 1;
-  readonly servers = new Map<number, ListeningServer>();
+  readonly servers = new Map<number, RunningServer>();
   /** The lines of all machines. */
   readonly log: string[] = [];
   readonly clientUrls: readonly string[];
@@ -41,7 +41,7 @@ export class Replicas {
     );
   }
 
-  start(ordinal: number, overrides: StartOptions = {}): Promise<ListeningServer> {
+  start(ordinal: number, overrides: StartOptions = {}): Promise<RunningServer> {
     return this.#start(ordinal, { join: this.#peerUrls.toSpliced(ordinal, 1), ...overrides });
   }
 
@@ -63,7 +63,7 @@ export class Replicas {
     await rm(this.#directory, { recursive: true, force: true });
   }
 
-  async #start(ordinal: number, overrides: StartOptions): Promise<ListeningServer> {
+  async #start(ordinal: number, overrides: StartOptions): Promise<RunningServer> {
     const name = `db-${ordinal}`;
     const note = (_: object, text: string): void => void this.log.push(`${Date.now()} ${name}: ${text}`);
     const server = await startServer({

@@ -5,7 +5,6 @@ import { Client } from '@understudy/client';
 import { LadderService, ObserverService, WhatIfRequest } from '@understudy/protocol';
 import { freePorts, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
-import type { ListeningServer } from '../../src/running-server.js';
 import { setPolicy } from '../e2e/ladder-status.js';
 import { type Machine, Machines, QUICK_POLICY } from '../machines.js';
 
@@ -39,7 +38,7 @@ it('an unfit standby holds a rollout and gets no vote, until it is restarted wit
   await client.put('large', 'x'.repeat(900_000));
   const standby = await machines.start('s', join, '--quota-backend-bytes=1000000');
   expect(await verdictBecomes('unfit')).toEqual(['setting']);
-  expect(await (standby.server as ListeningServer).whyNotReady()).toContain('--quota-backend-bytes');
+  expect(await standby.server.whyNotReady()).toContain('--quota-backend-bytes');
   await setPolicy(client, { activeSize: '2' });
   const { steps } = await client.call(ObserverService.methods.whatIf, WhatIfRequest.create());
   expect(steps.map(({ type }) => type)).toEqual(['now']);
@@ -56,16 +55,16 @@ it('an unfit standby holds a rollout and gets no vote, until it is restarted wit
 it('a standby with a lower quota lets a rollout go on, and takes the vote of the only voter', async () => {
   const { server } = await machines.start('s', `--join=${leader.peerUrl}`, '--quota-backend-bytes=1000000');
   await verdictBecomes('fit');
-  expect(await (server as ListeningServer).whyNotReady()).toBeNull();
+  expect(await server.whyNotReady()).toBeNull();
   const { problems } = await client.call(LadderService.methods.clusterStatus, {});
   expect(problems?.items).toMatchObject([{ code: 'limits-cluster', machine: 's' }]);
-  expect(await (leader.server as ListeningServer).leave()).toEqual({ left: true });
+  expect(await leader.server.leave()).toEqual({ left: true });
 });
 
 it('a standby is fit, and lets a rollout go on, once it has been inspected', async () => {
   const { server } = await machines.start('s', `--join=${leader.peerUrl}`);
   expect(await verdictBecomes('fit')).toEqual([]);
-  expect(await (server as ListeningServer).whyNotReady()).toBeNull();
+  expect(await server.whyNotReady()).toBeNull();
 });
 
 it.each([

@@ -7,7 +7,7 @@ import { certificateMaker } from '@understudy/rpc-server/internal';
 import { lacks } from '@understudy/testbed';
 import { readKeyPair } from '@understudy/text-files';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { ListeningServer } from '../../src/running-server.js';
+import type { RunningServer } from '../../src/running-server.js';
 import { Machines } from '../machines.js';
 import { ALL_PROTOCOLS, post, readsOver, SECRET } from './callers.js';
 import { HAS_OWN_HOST, httpsUrlOf, newOwnHost, SecuredCluster } from './secured-cluster.js';
@@ -22,15 +22,15 @@ async function start(setup: string, more: Settings = {}): Promise<void> {
   cluster = await SecuredCluster.start({ ...SETUPS[setup]?.settings, ...more });
 }
 
-async function restartThird(changes: Settings): Promise<ListeningServer> {
+async function restartThird(changes: Settings): Promise<RunningServer> {
   await cluster.restart(cluster.third, changes);
   await cluster.third.server.joined;
-  return cluster.third.server as ListeningServer;
+  return cluster.third.server;
 }
 
 const file = (name: string): string => join(cluster.machines.directory, name);
 const line = async (): Promise<string> => securityLine((await cluster.status()).security ?? ClusterSecurity.create());
-const schemes = ({ clientUrls, peerUrls }: ListeningServer) =>
+const schemes = ({ clientUrls, peerUrls }: RunningServer) =>
   [...clientUrls, ...peerUrls].map((url) => url.split(':')[0]);
 
 describe.skipIf(lacks('openssl'))('a standby beside voters that require client certificates', () => {
@@ -204,6 +204,6 @@ it.runIf(HAS_OWN_HOST)(
     await (await standby.start(...flags)).server.joined;
     await standby.stop();
     await standby.start(...flags, '--auto-tls', '--peer-auto-tls');
-    expect(schemes(standby.server as ListeningServer)).toEqual(['https', 'http']);
+    expect(schemes(standby.server)).toEqual(['https', 'http']);
   },
 );

@@ -24,7 +24,7 @@ import { ctl } from '../../../ctl/test/ctl-output.js';
 import { parseCommandLine } from '../../src/config/command-line.js';
 import { type Config, resolveConfig } from '../../src/config/config.js';
 import { configWarnings } from '../../src/config/config-warnings.js';
-import type { ListeningServer } from '../../src/running-server.js';
+import type { RunningServer } from '../../src/running-server.js';
 import type { StartOptions } from '../../src/start-options.js';
 import { startServer } from '../../src/start-server.js';
 import { HAS_OWN_HOST } from './secured-cluster.js';
@@ -177,10 +177,10 @@ describe('the settings of a cluster folder', () => {
 
 describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
   const network = `127.${randomInt(1, 255)}.${randomInt(255)}`;
-  const servers: ListeningServer[] = [];
+  const servers: RunningServer[] = [];
   let folder: string;
 
-  async function start(n: number, options: StartOptions = {}): Promise<ListeningServer> {
+  async function start(n: number, options: StartOptions = {}): Promise<RunningServer> {
     const own = { name: `n${n}`, dataDir: join(root, `n${n}`), listenPeerUrls: [`https://${network}.${n}:2380`] };
     const server = await startServer({
       ...own,

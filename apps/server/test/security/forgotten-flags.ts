@@ -8,7 +8,6 @@ import { withTimeout } from '@understudy/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { FLAGS } from '../../src/config/flags/flag-names.js';
 import { SECURITY_FLAGS } from '../../src/config/flags/security-flags.js';
-import type { ListeningServer } from '../../src/running-server.js';
 import type { Machine } from '../machines.js';
 import { ALL_PROTOCOLS, entersPeerPort, readsOver } from './callers.js';
 import { HAS_OWN_HOST, httpsUrlOf, type Role, SecuredCluster } from './secured-cluster.js';
@@ -68,7 +67,7 @@ function slipsOf({ settings }: Setup, role: Role): Slip[] {
 
 /** Who gets in at this machine, and how. */
 async function intrusions(cluster: SecuredCluster, { server }: Machine, setup: Setup): Promise<string[]> {
-  const { clientUrls, peerUrls } = server as ListeningServer;
+  const { clientUrls, peerUrls } = server;
   const callers = outsiders(cluster.machines.directory, await cluster.insider());
   const reads = setup.refusedClients.flatMap((name) =>
     clientUrls.map(async (url) => (await readsOver(url, callers[name])).map((protocol) => `${name} over ${protocol}`)),

@@ -10,8 +10,8 @@ export interface Chain {
   readonly full: Backup;
   readonly firstRevision: number;
   readonly lastRevision: number;
-  /** The log index of its last state. `listBackups` always sets it. */
-  readonly lastIndex?: number;
+  /** The log index of its last state. */
+  readonly lastIndex: number;
   /** The last time at which the chain is known to have had everything. */
   readonly untilMs: number;
   /** The number of objects with changes. */

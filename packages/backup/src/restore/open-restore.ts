@@ -49,7 +49,7 @@ export interface Restore {
    * - `leases`: the TTLs of some leases
    * - `history`: that its last changes are the cluster's, and not those of a copy that wrote to the same timeline
    */
-  readonly unknown?: readonly ('time' | 'settings' | 'leases' | 'history')[];
+  readonly unknown: readonly ('time' | 'settings' | 'leases' | 'history')[];
   /** Also about other timelines, damaged backups that were not needed, and backups that are not encrypted despite keys. */
   readonly warnings: readonly string[];
   /** A snapshot file of `@understudy/mvcc`. The same state gives the same bytes. */

@@ -135,7 +135,7 @@ export function observeMembers(member: LocalMember, status: RaftNodeStatus): Obs
       answers: isHere || (peer !== undefined && answersNow(peer, member) && fault === null),
       fault,
       slowByMs: behindMs > member.config.electionTimeoutMs ? behindMs : 0,
-      isSlow: behindMs > member.config.electionTimeoutMs && isFarBehind(behindMs, status.uncommittedMs ?? 0),
+      isSlow: behindMs > member.config.electionTimeoutMs && isFarBehind(behindMs, status.uncommittedMs),
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
       lagBytes: peer?.lagBytes,

@@ -57,9 +57,9 @@ export class SlowLeader {
       this.#streak = null;
     }
     const period = this.#period;
-    period.uncommittedMs = Math.max(period.uncommittedMs, sample.uncommittedMs ?? 0);
+    period.uncommittedMs = Math.max(period.uncommittedMs, sample.uncommittedMs);
     period.loopLagMs = Math.max(period.loopLagMs, sample.loopLagMs);
-    for (const { id, isLearner, behindMs = 0 } of sample.peers) {
+    for (const { id, isLearner, behindMs } of sample.peers) {
       if (!isLearner) period.behindMs.set(id, Math.max(period.behindMs.get(id) ?? 0, behindMs));
     }
     if (nowMs - period.beganMs < this.#electionTimeoutMs) return null;

@@ -4,7 +4,7 @@ import { renameSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ConfigError,
-  type ListeningServer,
+  type RunningServer,
   type ServerOptions,
   type StartOptions,
   startServer,
@@ -55,12 +55,12 @@ export class Member {
   /** Resolves when the server has ended, for whatever reason. */
   readonly ended: Promise<void>;
   readonly outdated: MemberUrls['outdated'];
-  readonly #server: ListeningServer;
+  readonly #server: RunningServer;
   readonly #options: MemberOptions;
   readonly #address: string;
   #hasJoined = false;
 
-  private constructor(server: ListeningServer, options: MemberOptions, own: MemberUrls, logger: ClusterLogger) {
+  private constructor(server: RunningServer, options: MemberOptions, own: MemberUrls, logger: ClusterLogger) {
     this.#server = server;
     this.#options = options;
     this.#address = own.address;
@@ -176,7 +176,7 @@ function setAside({ dataDir, damagedDir }: MemberFolder): void {
   renameSync(dataDir, damagedDir);
 }
 
-async function startWhenFree(inherit: () => Promise<boolean>, options: StartOptions): Promise<ListeningServer> {
+async function startWhenFree(inherit: () => Promise<boolean>, options: StartOptions): Promise<RunningServer> {
   for (const deadlineMs = performance.now() + PREDECESSOR_MS; ; await sleep(RETRY_MS)) {
     if (!(await inherit()) && performance.now() < deadlineMs) continue;
     try {

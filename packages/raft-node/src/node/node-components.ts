@@ -165,7 +165,7 @@ export function createComponents<Result, Local>(
         onRate: (from, id, bytesPerSecond) => delegatedSender.onRate(from, id, bytesPerSecond),
       },
       send: (to, lane, parts) => sendFrame(effects, to, lane, parts),
-      sendHeldSoon: effects.sendHeldSoon === undefined ? null : () => effects.sendHeldSoon?.(),
+      sendHeldSoon: () => effects.sendHeldSoon(),
       warn: (text, error) => effects.warn(text, error),
       wake: () => hooks.wake(),
     },

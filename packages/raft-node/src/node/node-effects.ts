@@ -21,11 +21,8 @@ export interface ConfChanged {
 export interface NodeEffects {
   /** Call `NodeCore.turn()` soon, after all input that is already waiting. Requested at most once a turn. */
   wake(): void;
-  /**
-   * Call `NodeCore.sendHeld()` in about a millisecond. Requested once until then. If this is absent, nothing is held
-   * back.
-   */
-  sendHeldSoon?(): void;
+  /** Call `NodeCore.sendHeld()` in about a millisecond. Requested once until then. */
+  sendHeldSoon(): void;
   send(to: number, lane: Lane, frame: Uint8Array): SendResult;
   /** See `Transport.sendParts`. */
   sendParts?(to: number, lane: Lane, parts: readonly Uint8Array[]): SendResult;

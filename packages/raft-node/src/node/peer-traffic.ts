@@ -32,8 +32,8 @@ export interface PeerTrafficDeps {
   readonly isLeaving: (id: number) => boolean;
   readonly delegationHandler: DelegationHandler;
   readonly send: (to: number, lane: Lane, parts: readonly Uint8Array[]) => SendResult;
-  /** Calls `sendHeld` soon; null if nothing may be held. */
-  readonly sendHeldSoon: (() => void) | null;
+  /** Calls `sendHeld` soon. */
+  readonly sendHeldSoon: () => void;
   readonly warn: (text: string, error: Error) => void;
   readonly wake: () => void;
 }
@@ -148,9 +148,8 @@ export class PeerTraffic implements FrameSink {
   }
 
   #mayHold(to: number): boolean {
-    const { sendHeldSoon } = this.deps;
-    if (sendHeldSoon === null || this.#since(this.#asked, to) < EAGER_TICKS) return false;
-    if (!this.#sendingHeldSoon) sendHeldSoon();
+    if (this.#since(this.#asked, to) < EAGER_TICKS) return false;
+    if (!this.#sendingHeldSoon) this.deps.sendHeldSoon();
     this.#sendingHeldSoon = true;
     return true;
   }

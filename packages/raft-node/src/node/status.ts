@@ -24,15 +24,15 @@ export interface PeerProgress {
   /** Progress of that snapshot; null if none is being sent. */
   readonly snapshot: SnapshotProgress | null;
   /** Why its last snapshot failed, if three in a row have failed, until one succeeds; else null. */
-  readonly snapshotFailure?: string | null;
+  readonly snapshotFailure: string | null;
   /** How many of its snapshots have failed since the last one succeeded. */
-  readonly failedSnapshots?: number;
+  readonly failedSnapshots: number;
   /** The member whose snapshot must end before this one's begins; 0 for none. */
-  readonly waitsForId?: number;
+  readonly waitsForId: number;
   /** Entries behind this member's last index. */
   readonly lag: number;
   /** An estimate of the size of the applied entries that it lacks. */
-  readonly lagBytes?: number;
+  readonly lagBytes: number;
   /**
    * Milliseconds since it last answered an append or a heartbeat, in whole intervals; null if it never did. 0 for this
    * member.
@@ -46,18 +46,18 @@ export interface PeerProgress {
    */
   readonly recovering: boolean;
   /** The number that it last gave to `reportFault`; 0 for none. */
-  readonly fault?: number;
+  readonly fault: number;
   /**
    * For how long it has sent messages and lacked entries without acknowledging one, in whole heartbeat intervals; 0 if
    * it has all of them, or is being sent a snapshot.
    */
-  readonly unacknowledgedMs?: number;
+  readonly unacknowledgedMs: number;
   /** How long ago the oldest entry was committed that it has not stored, in whole heartbeat intervals. 0 for a learner. */
-  readonly behindMs?: number;
+  readonly behindMs: number;
   /** The highest `behindMs` since it last kept up. If it was late twice in a row, that outlasts a pause between writes. */
-  readonly peakBehindMs?: number;
+  readonly peakBehindMs: number;
   /** For how long it has answered, been over an election timeout behind, and come no closer. */
-  readonly notGainingMs?: number;
+  readonly notGainingMs: number;
 }
 
 /** The lost entries of a recovering member, and its progress. */
@@ -83,7 +83,7 @@ export interface NodeCoreStatus {
   /** The last index that is durable in the local log. */
   readonly lastIndex: number;
   /** The term of the entry at `lastIndex`; undefined if the log cannot tell. */
-  readonly lastTerm?: number | undefined;
+  readonly lastTerm: number | undefined;
   readonly confState: ConfState;
   /** Index of the entry that `confState` comes from, or of the state or snapshot that brought it. */
   readonly confIndex: number;
@@ -92,7 +92,7 @@ export interface NodeCoreStatus {
   /** Empty except on the leader. Includes the leader itself. */
   readonly peers: readonly PeerProgress[];
   /** On the leader, the age of the oldest entry that is not committed, in whole heartbeat intervals. */
-  readonly uncommittedMs?: number;
+  readonly uncommittedMs: number;
   /** Committed entries that are not applied yet. */
   readonly applyLag: number;
   /** The member to which leadership is being transferred; 0 for none. */

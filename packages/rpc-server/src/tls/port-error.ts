@@ -2,13 +2,13 @@
 export class PortError extends Error {
   override readonly name = 'PortError';
   /** `in-use` if another process has the port; otherwise `invalid`. */
-  readonly code?: string;
+  readonly code: string;
   /** The flag at fault, without the leading dashes, if it is known. */
   readonly option?: string | undefined;
   /** What is wrong with `option`: the message without that name. */
   readonly detail?: string | undefined;
 
-  constructor(message?: string, options?: ErrorOptions & Pick<PortError, 'code' | 'option' | 'detail'>) {
+  constructor(message?: string, options?: ErrorOptions & Partial<Pick<PortError, 'code' | 'option' | 'detail'>>) {
     super(message, options);
     this.code = options?.code ?? 'invalid';
     this.option = options?.option;

@@ -9,7 +9,6 @@ import type { SnapshotMeta } from '@understudy/raft-core';
 import {
   type Config,
   createLogger,
-  type ListeningServer,
   type RunningServer,
   type ServerDeps,
   type ServerEnd,
@@ -133,7 +132,7 @@ export class Machine extends BaseMachine<RunningServer> {
   /** Hands over, and stops if that succeeds. */
   leave(): void {
     this.stopping = true;
-    this.happens(() => void (this.program as ListeningServer | null)?.leave());
+    this.happens(() => void this.program?.leave());
   }
 
   override kill({ power = true } = {}): void {
@@ -182,7 +181,7 @@ export class Machine extends BaseMachine<RunningServer> {
   /** What a program that embeds the server is told. Never settles if the process ends first. */
   whyNotReady(): Promise<string | null> {
     // The cast is sound: both forms of `startServer` return the same object.
-    const server = this.program as ListeningServer | null;
+    const server = this.program;
     return new Promise((resolve) => this.happens(() => resolve(server?.whyNotReady() ?? 'starting')));
   }
 

@@ -39,7 +39,7 @@ export function ownFault({ fault = 0 }: { readonly fault?: number }): OwnFault |
  * member that gets heartbeats but too few entries. A learner may get none for long, since its rate is limited.
  */
 export function peerFault(peer: PeerProgress, electionTimeoutMs: number): MemberFault | null {
-  const { isLearner, unacknowledgedMs = 0, peakBehindMs = 0, notGainingMs = 0 } = peer;
+  const { isLearner, unacknowledgedMs, peakBehindMs, notGainingMs } = peer;
   const limitMs = stallLimitMs(electionTimeoutMs);
   const isStuck = !isLearner && (unacknowledgedMs > limitMs || (peakBehindMs > limitMs && notGainingMs > limitMs));
   return ownFault(peer) ?? (isStuck ? 'not-acknowledging' : null);

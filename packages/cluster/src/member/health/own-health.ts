@@ -85,7 +85,7 @@ export class OwnHealth {
   #isWorseThanQuorum(): boolean {
     const { node, config } = this.#member;
     const limitMs = stallLimitMs(config.electionTimeoutMs);
-    const { peers, uncommittedMs = 0 } = node.status();
+    const { peers, uncommittedMs } = node.status();
     const behindMs = peers.find(({ id }) => id === node.id)?.behindMs ?? 0;
     const lags = behindMs > limitMs / 2 && isFarBehind(behindMs, uncommittedMs);
     return lags || performance.now() - this.#foundAtMs > limitMs;
