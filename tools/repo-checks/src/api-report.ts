@@ -6,7 +6,7 @@ import { Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-ex
 import { onlyExportsAndBases } from './base-types.js';
 
 /**
- * Released types are declared in `cluster/internal`, which has no report. The other two re-export some of them, and API
+ * Some public types are declared in `cluster/internal`, which has no report. The other two packages use them, and API
  * Extractor fails if it reaches one type both through an inlined package and through an imported one.
  */
 const INLINED_PACKAGES = ['@understudy/cluster', '@understudy/state-machine', '@understudy/data-dir'];

@@ -1,4 +1,4 @@
-// An exported type promises the members that it inherits, even if its base type is not exported.
+// A report shows the members that an exported type inherits, even if its base type is not exported.
 import ts from 'typescript';
 import { declarationsOf, parseReport, specifiersOf } from './declarations.js';
 
