@@ -317,7 +317,7 @@ describe('a recorded size', () => {
     expect(policy.policy.activeSize).toBe(3);
   });
 
-  it('that a leader of an earlier release has changed since the command is kept', async () => {
+  it('that was changed since the command is kept', async () => {
     const leader = await withSize(4);
     const recover = failAfter(2, leader);
     await leader.commands.remove(4, CALL);

@@ -54,7 +54,7 @@ export class IncomingSnapshot {
     this.#channel = channel;
     this.#counters = counters;
     this.#handlers = handlers;
-    this.#hash = createSnapshotHash(channel.hello.protocol);
+    this.#hash = createSnapshotHash();
     this.peer = channel.hello.memberId;
     this.hello = channel.hello;
     this.startedAt = env.clock.now();

@@ -144,7 +144,7 @@ export class OutgoingSnapshot {
     try {
       if (this.#failure !== null) throw this.#failure;
       ws.send(encodeSnapshotHeader(header));
-      const hash = createSnapshotHash(channel.hello.protocol);
+      const hash = createSnapshotHash();
       hash.update(header);
       const limiter = new QueueLimiter({
         ws,

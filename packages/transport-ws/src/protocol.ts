@@ -9,8 +9,8 @@ export const HANDSHAKE_FORMAT = 1;
 
 /**
  * The protocol versions of this build. Peers use the highest version that both support. Members with version 2 can
- * apply the command CheckpointLeases. In version 3, a snapshot ends with a faster hash. Members with version 4 take part
- * in clusters of version 3, those with versions 5 to 7 in clusters of versions 4 to 6.
+ * apply the command CheckpointLeases. Members with version 4 take part in clusters of version 3, those with versions 5
+ * to 7 in clusters of versions 4 to 6.
  */
 export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX: number = 7;

@@ -1,8 +1,6 @@
 /** The hash at the end of a snapshot stream. It detects damage; only TLS protects against an attacker. */
-import { createCipheriv, createHash } from 'node:crypto';
+import { createCipheriv } from 'node:crypto';
 import { HASH_BYTES } from './snapshot-codec.js';
-
-const FIRST_PROTOCOL_WITH_GMAC = 3;
 
 export interface SnapshotHash {
   update(bytes: Uint8Array): void;
@@ -10,15 +8,11 @@ export interface SnapshotHash {
   digest(): Buffer;
 }
 
-export function createSnapshotHash(protocol: number): SnapshotHash {
-  return protocol >= FIRST_PROTOCOL_WITH_GMAC ? createGmac() : createHash('sha256');
-}
-
 /**
  * With a fixed key, GMAC is a checksum of 128 bits, much like a CRC. It is 17 times as fast as SHA-256 on a processor
  * that has no instructions for that.
  */
-function createGmac(): SnapshotHash {
+export function createSnapshotHash(): SnapshotHash {
   const cipher = createCipheriv('aes-128-gcm', Buffer.alloc(16), Buffer.alloc(12));
   return {
     update: (bytes) => cipher.setAAD(bytes),

@@ -168,7 +168,6 @@ test('control frames pass while bulk and a snapshot are flooding', async () => {
 
 async function rawSnapshot(
   setup: Parameters<typeof member>[1] = {},
-  protocolMax = 1,
 ): Promise<{ one: Member; raw: RawPeer; outcome: Promise<string> }> {
   const one = await member(1, setup);
   one.transport.setPeers([{ id: 2, urls: [] }]);
@@ -184,7 +183,7 @@ async function rawSnapshot(
       }
     };
   });
-  const raw = await new RawPeer(one).join({ stream: 'snapshot', protocolMax });
+  const raw = await new RawPeer(one).join({ stream: 'snapshot' });
   return { one, raw, outcome };
 }
 
@@ -194,11 +193,11 @@ function chunk(length: number): Buffer {
   return message;
 }
 
-test.each([1, 3])('a snapshot with a wrong hash is corrupt, and refused, in protocol %i', async (protocol) => {
-  const { raw, outcome } = await rawSnapshot({}, protocol);
+test('a snapshot with a wrong hash is corrupt, and refused', async () => {
+  const { raw, outcome } = await rawSnapshot();
   raw.send(encodeSnapshotHeader(bytes('h')));
   raw.send(chunk(100));
-  const hash = createSnapshotHash(protocol);
+  const hash = createSnapshotHash();
   hash.update(bytes('h'));
   hash.update(Buffer.alloc(100, 6));
   raw.send(encodeSnapshotEnd(100, hash.digest()));
@@ -208,7 +207,10 @@ test.each([1, 3])('a snapshot with a wrong hash is corrupt, and refused, in prot
 });
 
 test('a snapshot with a wrong length is corrupt, and one with the right length and hash completes', async () => {
-  const digest = createHash('sha256').update('h').update(chunk(100).subarray(1)).digest();
+  const hash = createSnapshotHash();
+  hash.update(bytes('h'));
+  hash.update(chunk(100).subarray(1));
+  const digest = hash.digest();
   for (const [length, expected] of [
     [101, 'snapshot-corrupt'],
     [100, 'complete after 100'],

@@ -2,7 +2,7 @@
 import type { MemberRecord } from '@understudy/cluster/internal/tables';
 import { ETCD_API_VERSION, minorVersion } from '../version.js';
 
-/** Releases that do not publish a version have this one. */
+/** The version of a member whose stored record has none. */
 const UNPUBLISHED = '3.4.0';
 
 /**

@@ -40,7 +40,7 @@ export interface BootstrapOptions {
   readonly needsInitialOnly: boolean;
   /**
    * Whether the other initial members must announce the same `initialUrls`. With `optional`, a machine may announce none,
-   * as one of an earlier release does.
+   * as one without a list does.
    */
   readonly listDigests: 'required' | 'optional' | 'unused';
   /** 16 random hexadecimal digits. If this machine bootstraps a cluster with random ids, they derive from it. */

@@ -45,7 +45,7 @@ export function listDigest(initialUrls: readonly string[]): string {
   return createHash('sha256').update(initialUrls.toSorted().join()).digest('hex').slice(0, 16);
 }
 
-/** What a machine with an objection announces. It differs from every list, so earlier releases wait for it too. */
+/** What a machine with an objection announces. It differs from the digest of every list. */
 export const NO_LIST = listDigest([]);
 
 /** Null unless another machine has an objection: see `ProbeResult.objection`. */

@@ -1,6 +1,6 @@
 /**
  * The addresses at which a data directory has been part of its cluster, as a member or as a standby. A directory that
- * starts elsewhere was moved or copied. Earlier releases ignore the file.
+ * starts elsewhere was moved or copied.
  */
 import { join } from 'node:path';
 import type { Disk } from '@understudy/store';

@@ -68,7 +68,7 @@ export function whyUnexpected(known: ClusterReport, shown: Identity): string | n
   return stranger ?? (shown.position && missingHistory(positionIn(known), shown.position));
 }
 
-/** Compares this member with another process. `authorId` is that one's member id, which earlier releases do not send. */
+/** Compares this member with another process. `authorId` is that one's member id, if it has sent one. */
 export function compareMembers(own: OwnIdentity, report: ClusterReport, authorId: string | undefined): Comparison {
   const otherCluster = whyOtherCluster(own, clusterIn(report));
   if (otherCluster !== null) return { relation: relationTo(own, report), reason: otherCluster };
@@ -112,7 +112,7 @@ function continuesFrom(origin: History['origin'], own: OwnIdentity, { members, a
 /** The boot count is durable before the first handshake, so no two incarnations of one directory have the same. */
 export function missingBoots(seen: Incarnation, shown: Incarnation): string | null {
   if (shown.bootCount > seen.bootCount) return null;
-  // Earlier releases have the id 0.
+  // A stored record of 0.1.0 may have the id 0.
   const isSameIncarnation = shown.lifeId === seen.lifeId || shown.lifeId === 0 || seen.lifeId === 0;
   if (shown.bootCount === seen.bootCount && isSameIncarnation) return null;
   return `its data directory was opened ${shown.bootCount} times, but another run of it was the ${ordinal(seen.bootCount)}`;

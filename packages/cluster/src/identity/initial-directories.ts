@@ -20,7 +20,7 @@ export function initialDirectoriesAmong(members: readonly MemberRecord[]): Initi
   return Object.fromEntries(published.map(({ id, directoryId }) => [formatId(id), directoryId]));
 }
 
-/** Earlier releases do not report their initial members; the directories of their present members serve as well. */
+/** A stored report may lack the initial members; the directories of its present members serve as well. */
 export function initialDirectoriesIn({ founders, members }: ClusterReport): InitialDirectories {
   return founders ?? asInitialDirectories(Object.fromEntries(members.map(({ id, directoryId }) => [id, directoryId])));
 }

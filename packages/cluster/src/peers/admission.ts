@@ -65,7 +65,7 @@ function canConfirmRemoval({ plan, state, configIndex }: AdmittingMember): boole
   return !hasLeft(plan.memberId, state) && state.durable.index >= configIndex;
 }
 
-/** Earlier releases send no `configIndex`: a member without a leader assumes that they are ahead. */
+/** If a caller sends no `configIndex`, a member without a leader assumes that it is ahead. */
 function isAhead({ configIndex }: PeerHello, { leader, state }: AdmittingMember): boolean {
   return configIndex === undefined ? leader === 0 : configIndex > state.applied.index;
 }

@@ -81,7 +81,6 @@ export class BootstrapIdentity {
   }
 }
 
-/** Earlier releases send none. */
 function initialDirectoriesOf({ founding = '{}' }: Hello): InitialDirectories {
   try {
     return asInitialDirectories(JSON.parse(founding));

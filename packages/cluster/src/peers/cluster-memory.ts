@@ -48,7 +48,7 @@ export function memoryHeaders(memory: ClusterMemory): Record<string, string> {
   return { [CLUSTER]: memory.clusterId, [PEERS]: peers.toString() };
 }
 
-/** Null if the headers do not say it, as those of earlier releases. */
+/** Null if the headers do not say it. */
 export function memoryInHeaders(headers: IncomingHttpHeaders): ClusterMemory | null {
   const [cluster = '', peers = '', registration = ''] = [CLUSTER, PEERS, INITIAL_MEMBER].map((name) =>
     headers[name]?.toString(),
@@ -64,7 +64,7 @@ export function machineHeaders({ peerUrl, memberId }: Responder): Record<string,
   return { [MACHINE]: peerUrl, ...(memberId && { [MEMBER]: memberId }) };
 }
 
-/** Undefined for an earlier release. */
+/** Undefined if the headers do not name the machine. */
 export function machineInHeaders(headers: IncomingHttpHeaders): Responder | undefined {
   const peerUrl = peerUrlIn(headers[MACHINE]);
   return peerUrl === undefined ? undefined : { peerUrl, memberId: idIn(headers[MEMBER]) };

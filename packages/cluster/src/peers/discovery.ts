@@ -131,12 +131,11 @@ function answerIn(url: string, { status, headers, json }: Fetched): Answer {
   }
   const memory = memoryInHeaders(headers);
   if (memory !== null) return { url, ...memory };
-  const cause =
-    status === 503 ? 'it is starting' : `status ${status}: a standby of an earlier release, or no peer port`;
+  const cause = status === 503 ? 'it is starting' : `status ${status}: a standby of 0.1.0, or no peer port`;
   return { url, kind: 'unsure', cause };
 }
 
-/** Earlier releases leave out some fields. */
+/** 0.1.0 may leave out some fields. Its report is read so that it can be refused by name. */
 type AnyReport = Omit<ClusterReport, 'leaderId' | 'appliedIndex'> & Partial<ClusterReport>;
 
 function isReport(report: unknown): report is AnyReport {
@@ -155,7 +154,6 @@ function isMember(member: unknown): member is MemberView {
   );
 }
 
-/** Earlier releases leave it out. */
 function isIncarnation(value: unknown): boolean {
   if (value === undefined || value === null) return true;
   return isObject(value) && Number.isSafeInteger(value['bootCount']) && Number.isSafeInteger(value['lifeId']);

@@ -96,7 +96,7 @@ export function findRollback(
   // The member is known to be rolled back: it does not vote, and counts for nothing until it has refetched.
   if (claim.voteLost) return null;
   const boots = incarnation && missingBoots(incarnation, claim);
-  // Earlier releases have the id 0, and do not describe their log.
+  // A caller with the id 0 does not describe its log. It runs 0.1.0, and is refused for that, not as an older copy.
   if (boots !== null || acknowledged === null || claim.lifeId === 0) return boots;
   // A member that is recovering knows which entries it has lost.
   const index = claim.recovering ? Number.POSITIVE_INFINITY : claim.openedIndex;

@@ -12,7 +12,7 @@ const NO_MATCH = 'other';
 
 export interface SecretQuestion {
   readonly header: string;
-  /** There is no answer from an earlier release, nor to a caller with a verified certificate: neither is a mismatch. */
+  /** A caller with a verified certificate gets no answer, which is no mismatch. */
   isMismatch(answer: string | undefined): boolean;
 }
 

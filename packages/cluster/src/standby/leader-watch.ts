@@ -10,7 +10,7 @@ import type { Watch } from './contracts.js';
 import { type ConnectToMember, reportTo } from './registration-link.js';
 import { clusterOf, ReportExchange } from './report-exchange.js';
 
-/** The backoff before a voter is dialled again. A voter of an earlier release closes every stream. */
+/** The backoff before a voter is dialled again. */
 const BACKOFF = { baseMs: 250, maxMs: 8000 };
 
 const EMPTY_REPORT: StandbyReport = {
@@ -29,7 +29,6 @@ const EMPTY_REPORT: StandbyReport = {
 
 export function watchVoter(connect: ConnectToMember): Watch {
   return async (peerUrls, registration, onLeader, signal) => {
-    // Without URLs, a leader of an earlier release does not take this for a registration.
     const report = { ...EMPTY_REPORT, registration, watch: true };
     let failures = 0;
     while (!signal.aborted) {

@@ -22,8 +22,6 @@ export class RegistrationSession {
   #registered = false;
   /** Null until the leader has sent one. */
   #challenge: Uint8Array | null = null;
-  /** Selects the secret for `proof`. A leader of an earlier release checks only that one, so each gets its turn. */
-  #refusals = 0;
 
   /** `onTimeout` is called when an answer is overdue; it must close the connection. */
   constructor(machine: StandbyMachine, owner: LinkOwner, cluster: ClusterReport, onTimeout: () => void) {
@@ -63,7 +61,6 @@ export class RegistrationSession {
       return null;
     }
     this.#registered = true;
-    if (instruction.untrusted !== undefined) this.#refusals += 1;
     this.#cluster = clusterOf(instruction);
     this.#owner.onSpareLearners?.(instruction.policy?.spareLearners === true);
     this.#owner.onCluster(this.#cluster, instruction.policy?.syncIntervalMs ?? 0, instruction.untrusted);
@@ -91,8 +88,7 @@ export class RegistrationSession {
     if (secrets.length === 0) return report;
     const challenge = this.#challenge;
     if (challenge === null) return { ...report, proof: ASKS_FOR_CHALLENGE };
-    const proofs = secrets.map((one) => proofOf(one, challenge, report));
-    const [proof] = proofs.splice(this.#refusals % proofs.length, 1);
-    return { ...report, proof, moreProofs: Buffer.concat(proofs) };
+    const [proof, ...more] = secrets.map((one) => proofOf(one, challenge, report));
+    return { ...report, proof, moreProofs: Buffer.concat(more) };
   }
 }

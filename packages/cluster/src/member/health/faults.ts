@@ -35,8 +35,8 @@ export function ownFault({ fault = 0 }: { readonly fault?: number }): OwnFault |
 }
 
 /**
- * What the member reports, or else what the leader sees of it: an earlier release reports nothing, and neither does a
- * member that gets heartbeats but too few entries. A learner may get none for long, since its rate is limited.
+ * What the member reports, or else what the leader sees of it: a member that gets heartbeats but too few entries
+ * reports nothing. A learner may get none for long, since its rate is limited.
  */
 export function peerFault(peer: PeerProgress, electionTimeoutMs: number): MemberFault | null {
   const { isLearner, unacknowledgedMs, peakBehindMs, notGainingMs } = peer;

@@ -168,7 +168,7 @@ export class RunningCheck implements Check {
     const { member, address, status } = this.#deps;
     const members = member.state.members.list();
     const peerUrls = members.flatMap((record) => record.peerUrls);
-    // A member that has become a standby of an earlier release points to the cluster only on its client port.
+    // A former member may have given up its peer URL, and still point to the cluster on its client port.
     if (this.#isAlone) return [...peerUrls, ...members.flatMap((one) => (one.id === member.id ? [] : one.clientUrls))];
     const forkUrls = [...address.vacatedUrls, ...(await this.#callerUrls())];
     if (!this.#leadsAlone && status.secondLeader === null) return this.#mayHaveFork ? forkUrls : [];
