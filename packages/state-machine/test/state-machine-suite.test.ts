@@ -2,16 +2,13 @@ import { encodeConfChangeContext, newMemberRecord } from '@understudy/cluster/in
 import { PutRequest, RangeRequest } from '@understudy/protocol';
 import { type StateMachineHarness, stateMachineCases } from '@understudy/raft-node/testing';
 import { test } from 'vitest';
-import { commands, encodeCommand, ReplicatedState, StateDirectory } from '../src/index.js';
+import { commands, encodeEntry, ReplicatedState, StateDirectory } from '../src/index.js';
 import { contentOf, keyOf } from './replicas.js';
 
 const harness: StateMachineHarness<ReplicatedState> = {
   open: async (root) => ReplicatedState.open({ directory: await StateDirectory.open(root), mvccOptions: {} }),
   command: (index) =>
-    encodeCommand(
-      commands.put.kind,
-      PutRequest.encode(PutRequest.create({ key: keyOf(index), value: contentOf(index) })),
-    ),
+    encodeEntry(commands.put, PutRequest.encode(PutRequest.create({ key: keyOf(index), value: contentOf(index) }))),
   context: (id) => encodeConfChangeContext({ members: [newMemberRecord({ id, peerUrls: [`http://m${id}:2380`] })] }),
   read: ({ mvcc, members }) => ({
     keys: mvcc.range(RangeRequest.create({ key: keyOf(0), rangeEnd: keyOf(1000) })),

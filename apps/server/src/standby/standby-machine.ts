@@ -13,8 +13,7 @@ export function standbyFromConfig(config: Config, formerIds: readonly string[]):
     zone: config.zone,
     standbyOnly: config.role === 'standby-only',
     formerIds,
-    secret: config.clusterSecret,
-    ...(config.clusterSecret && { secrets: secretsIn(config.clusterSecret) }),
+    secrets: secretsIn(config.clusterSecret),
     join: [...config.join, ...config.initialCluster.flatMap(({ peerUrls }) => [...peerUrls])].filter(
       (url) => !config.advertisePeerUrls.includes(url) && !config.advertiseClientUrls.includes(url),
     ),

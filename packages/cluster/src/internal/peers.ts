@@ -9,7 +9,7 @@ export type { Dial } from '../net/dial.js';
 export { fetchAnswer } from '../net/fetch-json.js';
 export { canonicalUrl, hostOf, isWildcard, sameUrls, withHost } from '../net/urls.js';
 export type { MemberAnswer } from '../peers/ask-machine.js';
-export { bareReport, memoryInHeaders } from '../peers/cluster-memory.js';
+export { bareReport } from '../peers/cluster-memory.js';
 export { type Answer, askCluster, findCluster, MEMBERS_PATH, reportsIn, survey } from '../peers/discovery.js';
 export { fetchFrom } from '../peers/fetch-from.js';
 export { explainFirstRelease } from '../peers/first-release.js';

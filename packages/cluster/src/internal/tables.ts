@@ -5,7 +5,6 @@ export {
   DEFAULT_VERSION_DELAY_MS,
   NEWEST_CLUSTER_VERSION,
   type PublishedCode,
-  protocolOf,
   versionsOf,
 } from '../records/cluster-version.js';
 export { encodeConfChangeContext } from '../records/conf-change-context.js';

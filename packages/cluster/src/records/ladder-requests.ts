@@ -1,5 +1,5 @@
 /** Requests that change the ladder table, as encoded in the log: a version byte and JSON. */
-import { versionedCodec, withVersion } from '@understudy/store/internal';
+import { versionedCodec } from '@understudy/store/internal';
 
 const COMMAND_VERSION = 1;
 
@@ -54,10 +54,6 @@ export interface Silence {
 /** Raises the version of the cluster. */
 export interface RaiseVersion {
   readonly version: number;
-}
-
-export function encodeLadderCommand(command: SetPolicy | SetDrain | SetLeave | SetSilences | RaiseVersion): Uint8Array {
-  return withVersion(COMMAND_VERSION, command);
 }
 
 export function ladderCodec<C extends SetPolicy | SetDrain | SetLeave | SetSilences | RaiseVersion>() {

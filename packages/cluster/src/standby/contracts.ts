@@ -14,9 +14,7 @@ export interface StandbyMachine {
   readonly join: readonly string[];
   /** `join` leads to an orchestrator's present machines, so it is never stale. */
   readonly hasDynamicAddresses?: boolean;
-  /** The cluster's secret, if this machine has it. */
-  readonly secret?: Uint8Array | null;
-  /** Replaces `secret` if the machine has several. */
+  /** The cluster's secrets that this machine has. Default: none. */
   readonly secrets?: readonly Uint8Array[];
   /** The data of its former memberships that the cluster may lack. */
   readonly keptData?: () => KeptData | null;

@@ -69,7 +69,7 @@ export class RegistrationSession {
   }
 
   #report(): StandbyReport {
-    const { name, peerUrls, clientUrls, zone, standbyOnly, secret, secrets = secret ? [secret] : [] } = this.#machine;
+    const { name, peerUrls, clientUrls, zone, standbyOnly, secrets = [] } = this.#machine;
     const { release } = this.#machine;
     const kept = this.#machine.keptData?.();
     const hostReport = this.#machine.hostReport?.();
