@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
-import type { PeerHello } from '@understudy/transport-ws';
+import { EMPTY_CONF_STATE } from '@understudy/raft-core';
+import type { PeerDetails, PeerHello } from '@understudy/transport-ws';
 import { describe, expect, it } from 'vitest';
 import { FirstReleaseGuard } from '../src/member/first-release-guard.js';
 import { memberRunsFirstRelease } from '../src/peers/first-release.js';
@@ -25,7 +26,6 @@ function record(id: number, protocol: ProtocolRange | null, lifeId: number) {
 }
 
 it.each([
-  ['an early build of 0.1.0', hello(5, 2), undefined, true],
   ['a server of 0.1.0', hello(6, 1), record(2, FIRST_SERVER, 1), true],
   ['a replica of 0.1.0', hello(6, 1), record(2, FIRST_REPLICA, 1), true],
   ['a server of 0.2.0', hello(6, 1), record(2, LAST_SERVER, 1), false],
@@ -45,34 +45,57 @@ it.each([
   expect(validateReport(standbyReport({ maxProtocol: 6, ...report }), 12, null)).toMatchObject({ ok });
 });
 
-describe('a member that learns that a connected peer runs 0.1.0', () => {
-  function meet(own: ProtocolRange) {
-    const state = Object.assign(new EventEmitter(), { members: new MemberTable() });
-    state.members.put(record(1, own, 1));
-    state.members.put(record(2, FIRST_SERVER, 1));
+describe('a member that meets 0.1.0', () => {
+  /** Member 1, which is connected to the second incarnation of member 2. */
+  function start(own: ProtocolRange, voters = [1, 2, 3]) {
+    const confState = { ...EMPTY_CONF_STATE, voters };
+    const state = Object.assign(new EventEmitter(), { members: new MemberTable(), confState });
+    for (const id of voters) state.members.put(record(id, id === 1 ? own : FIRST_SERVER, 1));
     const effects: string[] = [];
+    const transport = {
+      peerDetails: (id: number) => (id === 2 ? ({ control: { hello: hello(6, 2) } } as PeerDetails) : null),
+      disconnect: (id: number) => void effects.push(`disconnected ${id}`),
+    };
     const guard = new FirstReleaseGuard({
       state,
       logger: { warn: () => effects.push('warned') },
-      disconnect: (id) => effects.push(`disconnected ${id}`),
-      onUpgradeRefused: () => effects.push('stopped'),
+      transport: () => transport,
+      stopMember: () => effects.push('stopped'),
     });
     expect(guard.admits(hello(6, 2))).toBe(true);
-    state.members.put(record(2, FIRST_SERVER, 2));
-    state.emit('members');
-    return { guard, effects };
+    const publishOther = (): void => {
+      state.members.put(record(2, FIRST_SERVER, 2));
+      state.emit('members');
+    };
+    return { guard, effects, publishOther };
   }
 
-  it('stops if no member has joined with this release', () => {
-    expect(meet(FIRST_SERVER).effects).toEqual(['stopped', 'disconnected 2']);
+  it.each([
+    ['no member has joined with this release', FIRST_SERVER, [1, 2, 3]],
+    ['the other voters are no quorum', UPGRADED, [1, 2]],
+  ])('stops if %s', (_why, own, voters) => {
+    const { effects, publishOther } = start(own, voters);
+    publishOther();
+    expect(effects).toEqual(['stopped', 'disconnected 2']);
   });
 
   it('otherwise refuses that peer until it is upgraded, and says so once', () => {
-    const { guard, effects } = meet(UPGRADED);
+    const { guard, effects, publishOther } = start(UPGRADED);
+    publishOther();
     expect(guard.admits(hello(6, 2))).toBe(false);
     expect(effects).toEqual(['warned', 'disconnected 2']);
     expect([...guard.refused]).toEqual([2]);
     expect(guard.admits(hello(7, 3))).toBe(true);
     expect([...guard.refused]).toEqual([]);
+  });
+
+  it.each([
+    ['an early build', 3, 5, [3]],
+    ['a later release', 3, 9, []],
+    ['a stranger', 4, 5, []],
+  ])('judges %s that has no protocol in common with it', (_what, peer, protocolMax, refused) => {
+    const { guard } = start(UPGRADED);
+    guard.noteRefusal({ peer, reason: 'protocol-range', by: 'peer', configIndex: 0, protocolMax });
+    expect([...guard.refused]).toEqual(refused);
   });
 });

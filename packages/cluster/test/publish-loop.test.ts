@@ -1,4 +1,4 @@
-import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { PROTOCOL_MAX } from '@understudy/transport-ws';
 import { expect, it, vi } from 'vitest';
 import { PublishLoop } from '../src/member/publish-loop.js';
 import type { MemberRecord } from '../src/records/member-record.js';
@@ -6,7 +6,7 @@ import { outcomeAfter } from './fake-clock.js';
 import { recordOf, scriptedMember } from './scripted-member.js';
 
 const life = { bootCount: 2, lifeId: 20 };
-const protocol = { min: PROTOCOL_MIN, max: PROTOCOL_MAX, versions: { min: 2, max: 5, sinceMs: 0 } };
+const protocol = { min: 1, max: PROTOCOL_MAX, versions: { min: 2, max: 5, sinceMs: 0 } };
 
 async function publishOver(known: Partial<MemberRecord>) {
   const { member, state } = await scriptedMember();

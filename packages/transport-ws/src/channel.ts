@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import type { Environment } from './environment.js';
 import type { Greeting } from './handshake-codec.js';
-import { type PeerHello, UNKNOWN_LIFE } from './identity.js';
+import { type PeerHello, type Refusal, UNKNOWN_LIFE } from './identity.js';
 import { PROTOCOL_MAX, PROTOCOL_MIN, type RefusalReason, type StreamKind } from './protocol.js';
 
 export interface Channel {
@@ -73,4 +73,14 @@ function objectionToMisled(env: Environment, hello: PeerHello): Rejection {
   return isRemoved
     ? { reason: 'removed', configIndex: verdict.configIndex ?? 0 }
     : { reason: 'wrong-member', configIndex: 0 };
+}
+
+/** `protocolMax` is from the peer's last message. */
+export function refusalOf(
+  peer: number,
+  by: Refusal['by'],
+  { reason, configIndex }: Rejection,
+  protocolMax: number,
+): Refusal {
+  return { peer, reason, by, configIndex, ...(reason === 'protocol-range' && { protocolMax }) };
 }

@@ -5,7 +5,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { type Channel, helloOf, objectionTo, ownGreeting } from './channel.js';
+import { type Channel, helloOf, objectionTo, ownGreeting, refusalOf } from './channel.js';
 import { type AttemptStage, saysGone, triesNextUrl } from './dial-plan.js';
 import type { Environment } from './environment.js';
 import type { Greeting } from './handshake-codec.js';
@@ -13,7 +13,7 @@ import { chooseProtocol, decodeHandshake, encodeConfirm, encodeGreeting, encodeR
 import type { Refusal } from './identity.js';
 import { secretsOf } from './options.js';
 import { PendingHandshake } from './pending-handshake.js';
-import { CloseCode, type RefusalReason, type StreamKind } from './protocol.js';
+import { CloseCode, type StreamKind } from './protocol.js';
 import { openClient } from './socket.js';
 
 export type DialResult =
@@ -167,7 +167,7 @@ export class DialAttempt {
       this.#onAccept(opening, message.greeting);
     } else if (message.kind === 'refuse') {
       opening.close(CloseCode.refused, message.refusal.reason);
-      this.#refused(message.refusal.reason, 'peer', message.refusal.configIndex);
+      this.#refused(refusalOf(this.#peer, 'peer', message.refusal, message.refusal.protocolMax));
     } else {
       opening.protocolError(`answer to hello: ${message.kind}`);
     }
@@ -188,7 +188,7 @@ export class DialAttempt {
     if (rejection !== null) {
       opening.send(encodeRefusal(rejection.reason, rejection.configIndex));
       opening.close(CloseCode.refused, rejection.reason);
-      this.#refused(rejection.reason, 'us', rejection.configIndex);
+      this.#refused(refusalOf(this.#peer, 'us', rejection, greeting.protocolMax));
       return;
     }
     opening.send(encodeConfirm());
@@ -200,11 +200,11 @@ export class DialAttempt {
     });
   }
 
-  #refused(reason: RefusalReason, by: 'peer' | 'us', configIndex: number): void {
+  #refused(refusal: Refusal): void {
     this.#opening = null;
     this.#allGone = false;
-    this.#refusal = { peer: this.#peer, reason, by, configIndex };
-    if (triesNextUrl(reason)) this.#dialNext();
+    this.#refusal = refusal;
+    if (triesNextUrl(refusal.reason)) this.#dialNext();
     else this.#finish({ kind: 'refused', refusal: this.#refusal });
   }
 

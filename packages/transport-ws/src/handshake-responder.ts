@@ -4,7 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { type Channel, helloOf, objectionTo, ownGreeting, type Rejection } from './channel.js';
+import { type Channel, helloOf, objectionTo, ownGreeting, type Rejection, refusalOf } from './channel.js';
 import type { Environment } from './environment.js';
 import { chooseProtocol, decodeHandshake, encodeGreeting, encodeRefusal, type Greeting } from './handshake-codec.js';
 import type { PeerHello } from './identity.js';
@@ -66,12 +66,7 @@ export class HandshakeResponder {
     if (message.kind === 'hello' && this.#hello === null) this.#onHello(message.greeting);
     else if (message.kind === 'confirm' && this.#hello !== null) this.#onConfirm(this.#hello);
     else if (message.kind === 'refuse' && this.#hello !== null) {
-      this.#env.refused({
-        peer: this.#hello.memberId,
-        reason: message.refusal.reason,
-        by: 'peer',
-        configIndex: message.refusal.configIndex,
-      });
+      this.#env.refused(refusalOf(this.#hello.memberId, 'peer', message.refusal, message.refusal.protocolMax));
       this.drop(CloseCode.refused, message.refusal.reason);
     } else this.#opening.protocolError(`unexpected ${message.kind}`);
   }
@@ -81,12 +76,7 @@ export class HandshakeResponder {
     const rejection = objectionTo(this.#env, greeting, hello) ?? this.#handlers.claim(hello, this);
     if (rejection !== null) {
       this.#opening.send(encodeRefusal(rejection.reason, rejection.configIndex));
-      this.#env.refused({
-        peer: greeting.from,
-        reason: rejection.reason,
-        by: 'us',
-        configIndex: rejection.configIndex,
-      });
+      this.#env.refused(refusalOf(greeting.from, 'us', rejection, greeting.protocolMax));
       this.drop(CloseCode.refused, rejection.reason);
       return;
     }

@@ -89,6 +89,8 @@ export interface Refusal {
   readonly by: 'peer' | 'us';
   /** With `removed`: the index of the configuration that removed the member. Otherwise 0. */
   readonly configIndex: number;
+  /** Only with `protocol-range`: the newest version that the peer supports. */
+  readonly protocolMax?: number;
 }
 
 export function checkIdentity(identity: Identity): void {

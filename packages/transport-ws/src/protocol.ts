@@ -8,11 +8,10 @@ import type { Lane } from '@understudy/raft-node';
 export const HANDSHAKE_FORMAT = 1;
 
 /**
- * The protocol versions of this build. Peers use the highest version that both support. Members with version 2 can
- * apply the command CheckpointLeases. Members with version 4 take part in clusters of version 3, those with versions 5
- * to 7 in clusters of versions 4 to 6.
+ * The protocol versions of this build. Peers use the highest version that both support. Members with version 6 take part
+ * in clusters up to version 5, and those with version 7 also in clusters of version 6.
  */
-export const PROTOCOL_MIN = 1;
+export const PROTOCOL_MIN = 6;
 export const PROTOCOL_MAX: number = 7;
 
 /** First byte after the handshake, second byte within it. */

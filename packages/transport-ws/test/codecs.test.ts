@@ -145,8 +145,8 @@ function greetingOf(): Greeting {
 }
 
 test('of two ranges the highest common version is chosen, and none of disjoint ones', () => {
-  expect([chooseProtocol(1, 1), chooseProtocol(0, 9), chooseProtocol(2, 9), chooseProtocol(0, 0)]).toEqual([
-    1, 6, 6, 0,
+  expect([chooseProtocol(1, 6), chooseProtocol(0, 9), chooseProtocol(1, 5), chooseProtocol(8, 9)]).toEqual([
+    6, 7, 0, 0,
   ]);
 });
 

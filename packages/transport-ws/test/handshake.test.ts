@@ -58,7 +58,7 @@ test('a hello with our own id is refused as wrong-member', async () => {
 
 test('a disjoint protocol range is refused, and the refusal contains the local range', async () => {
   const { answer } = await refusalOf({ protocolMin: 8, protocolMax: 9 });
-  expect(answer).toMatchObject({ refusal: { reason: 'protocol-range', protocolMin: 1, protocolMax: 7 } });
+  expect(answer).toMatchObject({ refusal: { reason: 'protocol-range', protocolMin: 6, protocolMax: 7 } });
 });
 
 test('the highest common protocol version is chosen', async () => {
@@ -94,7 +94,7 @@ test('a refusal by admit reaches the peer with its config index', async () => {
       bootCount: 6,
       life: UNKNOWN_LIFE,
       stream: 'control',
-      protocol: 1,
+      protocol: 6,
       dialledBy: 'peer',
     },
   ]);

@@ -15,8 +15,8 @@ import { CLUSTER_ID, type Member } from './cluster.js';
 
 export function greeting(change: Partial<Greeting> = {}): Greeting {
   return {
-    protocolMin: 1,
-    protocolMax: 1,
+    protocolMin: 6,
+    protocolMax: 6,
     stream: 'control',
     clusterId: CLUSTER_ID,
     from: 2,

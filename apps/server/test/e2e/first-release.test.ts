@@ -56,8 +56,8 @@ function startFirst(): void {
 }
 
 /** The hello of c1fa51d8, which has protocol 5. Resolves with the number of the reason for its refusal. */
-async function greetAsEarlyBuild(): Promise<number> {
-  const { id, directoryId } = recordOf(other);
+async function greetAsEarlyBuild(member: TestMember): Promise<number> {
+  const { id, directoryId } = recordOf(member);
   const hello = Buffer.concat([Buffer.from([1, 1, 0, 1, 0, 5, 0, directoryId.length]), Buffer.alloc(32)]);
   for (const [at, hex] of [report.clusterId, id, recordOf(own).id, '63'].entries())
     hello.writeBigUInt64BE(BigInt(`0x${hex}`), 8 + 8 * at);
@@ -70,9 +70,9 @@ async function greetAsEarlyBuild(): Promise<number> {
 }
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ voters: 2, flags: ['--ballast-bytes=0'] });
+  cluster = await TestCluster.start({ flags: ['--ballast-bytes=0'] });
   [own, other] = cluster.members as [TestMember, TestMember];
-  report = await waitUntil('both members have published themselves', async () => {
+  report = await waitUntil('all members have published themselves', async () => {
     const answer = (await (await fetch(`${own.peerUrl}/members`)).json()) as Report;
     const isStored = readFileSync(knownFile(), 'utf8').includes('ownProtocol');
     return isStored && answer.members.every(({ directoryId }) => directoryId !== '') && answer;
@@ -87,13 +87,15 @@ afterEach(async () => {
 
 afterAll(() => cluster.stop());
 
-it('a member that has joined with this release starts beside 0.1.0, refuses it, and says why', async () => {
+it('a member that has joined with this release refuses 0.1.0, and stops only if it is left without a quorum', async () => {
   await standIn({ server: 'understudy/0.1.0' });
   own.process.start();
   await own.process.answers(`${own.peerUrl}/members`);
-  expect(await greetAsEarlyBuild()).toBe(6);
+  expect(await greetAsEarlyBuild(other)).toBe(6);
   await waitUntil('the log says why', () => /a member is refused: it runs 0\.1\.0/.test(own.process.output));
-  expect(own.process.running).toBe(true);
+  await greetAsEarlyBuild(cluster.member('n3'));
+  expect(await own.process.exited()).toMatchObject({ code: 1 });
+  expect(own.process.output.split('\n').at(-1)).toMatch(WAYS_OUT);
 });
 
 it.each<[string, StandIn]>([

@@ -76,8 +76,8 @@ export function openMemberTransport(
   const releases = new FirstReleaseGuard({
     state,
     logger,
-    disconnect: (id) => transport.disconnect(id),
-    onUpgradeRefused: () => onRejected('first-release'),
+    transport: () => transport,
+    stopMember: () => onRejected('first-release'),
   });
   const member = { plan, state, witness: history, founding: bootstrap, releases };
   const stalledAfterMs = Math.max(5 * electionTimeoutMs, 5000);
@@ -105,6 +105,7 @@ export function openMemberTransport(
       onParted: (hello) => history.parted(hello),
       ...observers,
       onRefused: (refusal) => {
+        releases.noteRefusal(refusal);
         const why = rejectionByPeer(refusal);
         if (why !== null) onRejected(why);
       },

@@ -20,7 +20,7 @@ export type MemberRejection =
   | 'directory-in-use'
   /** Its data directory is an older copy of itself. */
   | 'rolled-back'
-  /** It is being upgraded, and another member runs 0.1.0. */
+  /** Another member runs 0.1.0, and this one cannot go on without it: see `FirstReleaseGuard`. */
   | 'first-release';
 
 /**

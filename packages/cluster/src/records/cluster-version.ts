@@ -10,7 +10,7 @@
  * 6. Replicas raise their version by a command too.
  */
 
-import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { PROTOCOL_MAX } from '@understudy/transport-ws';
 import type { MemberRecord, MemberVersions, ProtocolRange } from './member-record.js';
 
 export const NEWEST_CLUSTER_VERSION: number = 6;
@@ -23,6 +23,11 @@ export const DEFAULT_VERSION_DELAY_MS = 3_600_000;
 
 /** The newest peer protocol of the release that brought each version. */
 const PROTOCOLS = [1, 3, 4, 5, 6, 7] as const;
+/**
+ * What a machine publishes as its oldest protocol, although its connections need a newer one. It takes part in a cluster
+ * of any version, and a leader promotes no machine whose range lacks `protocolOf` that version.
+ */
+export const OLDEST_PROTOCOL = PROTOCOLS[0];
 
 /** The peer protocol that a machine must support to become a member of a cluster of this version. */
 export function protocolOf(version: number): number {
@@ -65,7 +70,7 @@ export function publishedProtocol(
     max: limits.max,
     sinceMs: sinceMs ?? (isAsBootstrapped ? 0 : Date.now()),
   };
-  return { min: PROTOCOL_MIN, max: PROTOCOL_MAX, ...code, versions };
+  return { min: OLDEST_PROTOCOL, max: PROTOCOL_MAX, ...code, versions };
 }
 
 /** If true, a member that joins before the version is raised has no earlier release to downgrade to. */

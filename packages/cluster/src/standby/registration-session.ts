@@ -4,8 +4,9 @@
  * opens and closes the connection.
  */
 
-import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { PROTOCOL_MAX } from '@understudy/transport-ws';
 import { proofOf } from '../peers/secret-proof.js';
+import { OLDEST_PROTOCOL } from '../records/cluster-version.js';
 import { parseId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
@@ -76,7 +77,7 @@ export class RegistrationSession {
     const report: StandbyReport = {
       registration: this.#owner.registration,
       ...{ name, zone, standbyOnly, peerUrls: [...peerUrls], clientUrls: [...clientUrls] },
-      minProtocol: PROTOCOL_MIN,
+      minProtocol: OLDEST_PROTOCOL,
       maxProtocol: PROTOCOL_MAX,
       clusterId: parseId(this.#cluster.clusterId),
       leaving: this.#owner.leaving === true,
