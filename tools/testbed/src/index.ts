@@ -14,11 +14,10 @@ export { type Block, expectOutput, readBlocks } from './page-blocks.js';
 export {
   LAST_RELEASE,
   lacksReleases,
-  RELEASES,
   type Release,
+  releasedCtl,
   releasedPackage,
   releasedServer,
-  releaseOf,
   unpackRelease,
 } from './releases.js';
 export type { Variation } from './same-output.js';
