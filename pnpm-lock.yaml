@@ -889,6 +889,21 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@26.6.6)(vite@8.3.8(@types/node@26.6.6)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
 
+  tools/stored-data:
+    devDependencies:
+      '@understudy/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
+      '@understudy/embedded':
+        specifier: workspace:*
+        version: link:../../packages/embedded
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../testbed
+
   tools/testbed: {}
 
 packages:

@@ -134,4 +134,6 @@ export const SLOW_FILES: readonly string[] = [
   'tools/simulator/test/slowness.test.ts',
   'tools/simulator/test/standbys.test.ts',
   'tools/simulator/test/voter-count.test.ts',
+  'tools/stored-data/test/e2e/apps.test.ts',
+  'tools/stored-data/test/e2e/servers.test.ts',
 ];
