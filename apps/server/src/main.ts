@@ -1,13 +1,15 @@
 /**
  * The program: parses the flags and runs a server until it is stopped. Exit codes: 0 after a clean stop, and for a
- * member that was removed; 1 after any error, and for a voter that could not hand over.
+ * member that was removed; 1 after any error, and for a voter that could not hand over; 78 if `check` finds a fault.
  * An unusable configuration is reported in one line on stderr.
  */
 
 import { ConfigError } from '@understudy/data-dir';
 import { refuseRunningRestore } from '@understudy/data-dir/internal';
+import { CHECK_FAILED } from '@understudy/data-dir/internal/cluster-dir';
 import { refuseForgottenFolder } from './bootstrap/cluster-dir-checks.js';
 import { refuseNestedData } from './bootstrap/nested-data.js';
+import { checkSettings } from './check-settings.js';
 import { type ParsedCommandLine, type ParsedFlags, parseOwnCommandLine } from './config/command-line.js';
 import { resolveConfig } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
@@ -34,18 +36,22 @@ export interface Launcher {
   readonly onStarted: () => void;
 }
 
-async function serve(launcher: Launcher): Promise<number> {
-  const parsed = parseOwnCommandLine(process.argv.slice(2), process.env, VERSION_TEXT);
+type RunCommand = ParsedCommandLine & { kind: 'run' };
+
+async function withFlags(args: readonly string[], work: (parsed: RunCommand) => Promise<number>): Promise<number> {
+  const parsed = parseOwnCommandLine(args, process.env, VERSION_TEXT);
   if (parsed.kind === 'done') return parsed.exitCode;
-  return run(parsed, launcher).catch((error: unknown) => {
+  return work(parsed).catch((error: unknown) => {
     throw error instanceof ConfigError ? namingVariables(error, parsed.etcdVariables) : error;
   });
 }
 
-async function run(
-  parsed: ParsedCommandLine & { kind: 'run' },
-  { onStopSignal, onStarted }: Launcher,
-): Promise<number> {
+async function check({ flags }: RunCommand): Promise<number> {
+  await checkSettings(flags);
+  return 0;
+}
+
+async function run(parsed: RunCommand, { onStopSignal, onStarted }: Launcher): Promise<number> {
   const terminal = process.stderr.isTTY === true;
   const config = resolveConfig(parsed.flags, terminal, await awaitOwnHost(parsed.flags, terminal));
   await refuseForgottenData(parsed.etcdVariables, config);
@@ -117,8 +123,10 @@ function withoutBlockingLog<End>(ended: Promise<End>): Promise<End> {
 
 /** Resolves with the exit code. */
 export async function main(launcher: Launcher): Promise<number> {
+  const args = process.argv.slice(2);
+  const isCheck = args[0] === 'check';
   try {
-    return await serve(launcher);
+    return await (isCheck ? withFlags(args.slice(1), check) : withFlags(args, (parsed) => run(parsed, launcher)));
   } catch (error) {
     const text = error instanceof Error ? error.message : String(error);
     const line = `understudy: ${text}\n`;
@@ -126,6 +134,7 @@ export async function main(launcher: Launcher): Promise<number> {
     if (!(error instanceof ConfigError) && error instanceof Error && process.env[TRACE_VARIABLE] !== undefined) {
       process.stderr.write(`${withSourceLines(error.stack ?? '')}\n`);
     }
+    if (isCheck) return CHECK_FAILED;
     return error instanceof RemovedError ? 0 : 1;
   }
 }

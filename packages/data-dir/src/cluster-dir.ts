@@ -9,6 +9,9 @@ export const CLUSTER_FILES = { settings: 'understudy.yaml', caCert: 'ca.crt', ca
 /** The file of a data directory with the token of the folder that it was started with. */
 export const TOKEN_FILE = 'cluster-dir-token';
 
+/** The exit code of `understudy check` for unusable settings: EX_CONFIG of sysexits.h. */
+export const CHECK_FAILED = 78;
+
 /** The name of this machine, unless `--name` gives one. */
 export function machineName(): string {
   return hostname();

@@ -29,7 +29,8 @@ export function installAuth(context: AuthDeps & { readonly table: ServiceTableBu
   if (initialRootPassword !== null) context.tasks.add(new InitialRoot(context, initialRootPassword));
 }
 
-function openJwt({ jwt }: Config): Jwt | null {
+/** Throws ConfigError. */
+export function openJwt({ jwt }: Config): Jwt | null {
   if (jwt === null) return null;
   try {
     return new Jwt(jwt, jwt.ttlMs);

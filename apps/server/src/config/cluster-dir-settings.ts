@@ -25,7 +25,9 @@ export function addFromClusterDir(folder: string, given: Map<string, FlagValue>)
       if ((given.get(name) ?? '') === '') given.set(name, located(folder, name, value));
     return ignored;
   } catch (error) {
-    const { detail, message } = error as ConfigError;
+    const { option, detail, message } = error as ConfigError;
+    // Another copy would have the same mistake in its settings.
+    if (option === 'config-file') throw ConfigError.forFlag('cluster-dir', detail ?? message);
     throw ConfigError.forFlag(
       'cluster-dir',
       `${detail ?? message}; this must be a complete copy of the folder that "ctl init" has made, which the server's user can read`,

@@ -83,7 +83,7 @@ function parseArguments(
   const command = new Command('understudy')
     .description(INTRODUCTION)
     .configureHelp(help)
-    .usage('[start] [flags] | help | version')
+    .usage('[start | check] [flags] | help | version')
     .version(version, '-v, --version')
     .helpOption('-h, --help')
     .allowExcessArguments(false)

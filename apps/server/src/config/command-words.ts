@@ -38,7 +38,7 @@ export function asFlags(argv: readonly string[]): readonly string[] {
 export function usageMessage({ code, message }: CommanderError, [word = '']: readonly string[]): string {
   if (code === 'commander.excessArguments') {
     const others = 'to manage a running cluster, use ctl';
-    return `${JSON.stringify(word)} is neither a flag nor one of start, help, version; ${others}`;
+    return `${JSON.stringify(word)} is neither a flag nor one of start, check, help, version; ${others}`;
   }
   const [line = '', suggestion] = message.replace(/^error: /, '').split('\n');
   if (code !== 'commander.unknownOption') return line;

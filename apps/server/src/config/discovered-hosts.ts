@@ -7,8 +7,10 @@ import { isIPv4 } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readAddresses } from '@understudy/cluster/internal/directory';
 import { ConfigError } from '@understudy/data-dir';
+import { ownHostsAmong } from '@understudy/data-dir/internal/cluster-dir';
 import { type Disk, systemDisk } from '@understudy/store';
 import { inUrl, networkAddresses } from '../net/address-kinds.js';
+import { systemNames } from '../net/dns/names.js';
 import { type AddressChoice, chooseAddress, LATE_NETWORK_MS } from './address-choice.js';
 import { type AddressQuestion, addressFacts, localAddressFor, usableHostsAmong } from './address-facts.js';
 import { isDnsBootstrap } from './bootstrap-flags.js';
@@ -84,6 +86,13 @@ export async function findOwnHost(options: ServerOptions, wait: WaitOptions): Pr
   }
 }
 
+/** Looks only for this machine's entry in `machines`. It neither waits nor reads the data directory. Throws ConfigError. */
+export async function findListedHost(options: ServerOptions): Promise<DiscoveredHosts> {
+  if (options.clusterDir === undefined || givenPeerUrl(options) !== undefined) return NO_HOSTS;
+  const own = await ownHostsAmong(hostsIn(options.machines, 'machines'), (name) => systemNames.addresses(name));
+  return { peers: [], ownHost: soleHost(own) };
+}
+
 async function questionOf(options: ServerOptions): Promise<Omit<AddressQuestion, 'addresses'>> {
   const join = urlsOf(options.join, 'join');
   if (options.clusterDir !== undefined) {
@@ -97,16 +106,19 @@ async function questionOf(options: ServerOptions): Promise<Omit<AddressQuestion,
 
 /** A listed machine goes by its entry, whatever it has stored. */
 async function lookOnce(options: ServerOptions, question: AddressQuestion, isOverdue: boolean): Promise<AddressChoice> {
-  const own = await usableHostsAmong(question.machines);
-  if (own.length > 1) {
-    const remedy = 'correct the list, or give --initial-advertise-peer-urls';
-    throw ConfigError.forFlag('machines', `${own.join(' and ')} all lead to this machine; ${remedy}`);
-  }
-  if (own[0] !== undefined) return { host: own[0] };
+  const own = soleHost(await usableHostsAmong(question.machines));
+  if (own !== null) return { host: own };
   const choice = chooseAddress(await addressFacts(question), isOverdue);
   // The first machine may start before its name has any record.
   const host = 'waitsFor' in choice && findsPeersByName(options) ? firstNetworkAddress() : null;
   return host === null ? choice : { host };
+}
+
+/** Throws ConfigError if several entries of `machines` mean this machine. */
+function soleHost(own: readonly string[]): string | null {
+  if (own.length <= 1) return own[0] ?? null;
+  const remedy = 'correct the list, or give --initial-advertise-peer-urls';
+  throw ConfigError.forFlag('machines', `${own.join(' and ')} all lead to this machine; ${remedy}`);
 }
 
 /** Null stands for `localhost`. A folder does not allow that, so it throws ConfigError. */

@@ -128,7 +128,7 @@ describe('typed without the help', () => {
     [['--config=x'], 'Did you mean --config-file=FILE?'],
     [['--nmae=x'], "unknown option '--nmae=x' (Did you mean --name?)"],
     [['--zzzzzzzzz'], 'see understudy help'],
-    [['put', 'a', 'b'], '"put" is neither a flag nor one of start, help, version'],
+    [['put', 'a', 'b'], '"put" is neither a flag nor one of start, check, help, version'],
   ])('%j gets a pointer', (argv, text) => {
     expect(() => resolved(...argv)).toThrow(text);
   });
