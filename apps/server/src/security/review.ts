@@ -27,7 +27,8 @@ interface Baseline extends Setup {
 
 /** The most standbys that are named for each kind of problem. */
 const MAX_NAMED_STANDBYS = 5;
-const COPY_FOLDER = 'Copy the current cluster folder to every machine, which needs no restart.';
+const COPY_FOLDER =
+  'Copy the current cluster folder to every machine, which needs no restart. Stop a machine that you no longer trust instead.';
 
 export function reviewSecurity(machines: readonly ReviewedMachine[], setup: Setup, nowMs: number): SecurityReview {
   const baseline = { ...setup, voters: machines.filter(({ role, report }) => role === 'voter' && report) };
