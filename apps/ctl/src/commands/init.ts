@@ -127,7 +127,8 @@ function nextSteps(folder: string, machines: readonly string[], kubernetes: bool
   return `Created ${folder}. Whoever has this folder owns the cluster: keep it secret, and keep a spare copy.
 
 1. Copy the folder to ${machines.join(', ')}, and to any standby.
-2. On each machine, run: understudy ${flag}
+2. On each machine, run: sudo ctl ${flag} service install
+   Without systemd:      understudy ${flag}
 3. Check the cluster:    ctl ${flag} status
 
 Apps need only one of its files, ${CLUSTER_FILES.caCert}, and ${credential}`;
