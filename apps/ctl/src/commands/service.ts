@@ -4,17 +4,18 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { readClusterDir } from '../cluster-dir/read-cluster-dir.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
-import { clusterDirOf } from '../global-flags.js';
+import { clusterDirOf, resolveGlobalFlags } from '../global-flags.js';
 import { lineWriter } from '../io.js';
 import { visible } from '../output/visible-text.js';
 import type { RunContext } from '../run-context.js';
 import { backupDirectoryOf, prepareBackupDirectory } from '../service/backup-directory.js';
+import { environmentOf } from '../service/environment-file.js';
 import { folderFiles } from '../service/folder-files.js';
 import { Installer } from '../service/installer.js';
 import { dataDirOf, obstacles } from '../service/obstacles.js';
-import { userNamed } from '../service/system.js';
-import { readService, startService, USER_COMMAND } from '../service/systemd.js';
-import { environmentOf, installUnit } from '../service/unit-files.js';
+import { userCommand, userNamed } from '../service/system.js';
+import { readService, startService } from '../service/systemd.js';
+import { installUnit } from '../service/unit-files.js';
 import { commandGroup } from './command-group.js';
 
 interface InstallFlags {
@@ -35,7 +36,8 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
     const source = clusterDirOf(command, io.env);
     if (source === undefined) throw badArgs('service install needs --cluster-dir; sudo does not pass on variables');
     if (!/^\S{0,100}$/.test(zone ?? '')) throw badArgs('--zone must have no space, and at most 100 characters');
-    const say = (text: string): void => lineWriter(io.stdout)(visible(text));
+    const isJson = resolveGlobalFlags(command, io.env).writeOut === 'json';
+    const say = (text: string): void => lineWriter(isJson ? io.stderr : io.stdout)(visible(text));
     const warn = (text: string): void => lineWriter(io.stderr)(`Warning: ${visible(text)}`);
     if (process.getuid?.() !== 0) {
       if (!dryRun) throw new CtlError(ExitCode.error, 'service install needs root; use sudo, or add --dry-run');
@@ -56,11 +58,12 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
 
     const { userName } = service;
     const installer = new Installer({ say, warn }, dryRun);
-    if (userNamed(userName) === undefined) installer.run(USER_COMMAND);
+    if (userNamed(userName) === undefined) installer.run(userCommand());
     await installer.copyFolder(files, userName);
     if (backups !== undefined) prepareBackupDirectory(installer, backups, userName, folder.machines.length > 1);
     await installUnit(installer, service, environment.text, backups);
     if (start) await startService(installer, service);
+    if (isJson) lineWriter(io.stdout)(JSON.stringify({ steps: installer.steps }));
     if (dryRun) say('This was a dry run. Nothing was changed.');
     if (refusal !== undefined) throw new CtlError(ExitCode.error, refusal);
   });

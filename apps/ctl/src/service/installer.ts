@@ -1,19 +1,17 @@
 // The steps of `service install`. Each is printed, and left out in a dry run. A file is written only if it differs. It
 // is replaced atomically, and the former one is kept.
 import fs from 'node:fs';
+
 import { basename, dirname, join } from 'node:path';
-import { CLUSTER_FILES } from '@understudy/data-dir/internal/cluster-dir';
 import { shellArgument } from '../output/join-environment.js';
 import { attempt, mustRun, ROOT, userNamed } from './system.js';
 
 export const INSTALLED_FOLDER = '/etc/understudy/cluster';
 const REPLACED = '/etc/understudy/replaced';
-/** A running server reads these again by itself. */
-const RELOADED = [CLUSTER_FILES.caCert, CLUSTER_FILES.caKey].map((name) => join(INSTALLED_FOLDER, name));
 
 export class Installer {
-  /** A file has changed that the server reads only at its start. */
-  needsRestart = false;
+  /** The descriptions of the steps so far. */
+  readonly steps: string[] = [];
   readonly #keptIn = join(REPLACED, new Date().toISOString().replaceAll(':', ''));
 
   constructor(
@@ -26,6 +24,7 @@ export class Installer {
   }
 
   step<Result>(text: string, work: () => Result): Result | undefined {
+    this.steps.push(text);
     this.output.say(text);
     return this.isDryRun ? undefined : work();
   }
@@ -50,7 +49,6 @@ export class Installer {
     const former = attempt(() => ({ ...fs.statSync(path), bytes: fs.readFileSync(path) }));
     const isSame = former?.bytes.equals(bytes) === true;
     if (isSame && (owner === ROOT || (former.uid === owner.uid && (former.mode & 0o777) === mode))) return false;
-    this.needsRestart ||= !isSame && !RELOADED.includes(path);
     const kept = join(this.#keptIn, path);
     const text = isSame
       ? `Set the owner and mode of ${path}`

@@ -1,5 +1,5 @@
 // Why the service cannot be installed on this machine, each reason with its remedy.
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { machineName, TOKEN_FILE } from '@understudy/data-dir/internal/cluster-dir';
 import { shellArgument } from '../output/join-environment.js';
@@ -7,23 +7,26 @@ import type { Folder } from './folder-files.js';
 import { INSTALLED_FOLDER } from './installer.js';
 import {
   attempt,
+  findProgram,
   isHiddenFromService,
   isPeerPortOpen,
   NAME,
+  runAsService,
   SYSTEM_PATH,
   tryRun,
   UID,
-  type User,
+  userCommand,
   userNamed,
   type Variables,
 } from './system.js';
-import { type Service, USER_COMMAND } from './systemd.js';
+import type { Service } from './systemd.js';
 import { ENVIRONMENT_FILE } from './unit-files.js';
 
 /** The first that has all the directories and filters on which the unit depends. */
 const MIN_SYSTEMD = 239;
 const OTHER_SUPERVISOR = 'let another supervisor run "understudy --cluster-dir FOLDER"';
 const SYSTEM_WIDE = 'install Node for all users, and then the commands with "umask 022; sudo npm install --global"';
+const OWN_PATH = `remove PATH from the service's variables, and link node and ${NAME} into /usr/local/bin`;
 
 /** `variables` are those that the server will have. */
 export function* obstacles(service: Service, variables: Variables, folder: Folder): Generator<string, undefined> {
@@ -38,9 +41,9 @@ export function* obstacles(service: Service, variables: Variables, folder: Folde
   }
   const [owner] = user ? [] : tryRun(['getent', 'passwd', `${UID}`]).output.split(':');
   if (owner) {
-    yield `the user id ${UID} belongs to ${owner}. Choose an id that is free on all machines that share the backups, and first run on each: sudo ${USER_COMMAND.join(' ').replace(`${UID}`, 'ID')}`;
+    yield `the user id ${UID} belongs to ${owner}. Choose an id that is free on all machines that share the backups, and first run on each: sudo ${userCommand('ID').join(' ')}`;
   }
-  if (!service.isStartCustomized) yield* unusablePrograms(variables['PATH'] ?? SYSTEM_PATH, user);
+  if (!service.isStartCustomized) yield* unusablePrograms(variables, service.userName);
   if (service.isRunning) return;
   const urls =
     variables['UNDERSTUDY_LISTEN_PEER_URLS'] ||
@@ -73,21 +76,21 @@ function* dataElsewhere(dataDir: string, uid: number, folder: Folder): Generator
   yield `${found} has a server's data, but the service would start without it. To keep the data, run "sudo cp -aT ${from} ${to} && sudo chown -R ${uid} ${to} && sudo mv ${from} ${from}.old". Otherwise rename that directory`;
 }
 
-function* unusablePrograms(path: string, user: User | undefined): Generator<string> {
-  for (const program of ['node', NAME]) {
-    const file = path
-      .split(':')
-      .map((directory) => join(directory, program))
-      .find((one) => existsSync(one));
-    if (file === undefined) yield `the service would not find ${program} in ${path}; ${SYSTEM_WIDE}`;
+function* unusablePrograms(variables: Variables, userName: string): Generator<string> {
+  const path = variables['PATH'] ?? SYSTEM_PATH;
+  const remedy = path === SYSTEM_PATH ? SYSTEM_WIDE : OWN_PATH;
+  // The server reports its readiness through systemd-notify.
+  for (const program of ['node', NAME, 'systemd-notify']) {
+    const file = findProgram(program, path);
+    if (file === undefined) yield `the service would not find ${program} in its PATH, ${path}; ${remedy}`;
     else if (isHiddenFromService(realpathSync(file))) {
       yield `the service could not read ${program} at ${realpathSync(file)}, since it sees neither home directories nor /tmp; ${SYSTEM_WIDE}`;
     }
   }
-  const asUser = process.getuid?.() === 0 ? (user ?? { uid: UID, gid: UID }) : {};
-  const { failure } = tryRun(['env', NAME, '--version'], {
-    ...asUser,
-    env: { PATH: path, NODE_DISABLE_COMPILE_CACHE: '1' },
-  });
+  const failureWith = (env: Variables) => runAsService(userName, ['--version'], env).failure;
+  const cause = failureWith(variables);
+  if (cause === undefined) return;
+  const failure = failureWith({ PATH: path });
   if (failure !== undefined) yield `the service could not run Node and ${NAME}; ${SYSTEM_WIDE}. The cause: ${failure}`;
+  else yield `Node does not start with the service's variables; correct ${ENVIRONMENT_FILE}. The cause: ${cause}`;
 }

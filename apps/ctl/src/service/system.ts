@@ -1,6 +1,7 @@
 // The programs, users and ports of this machine, for `service install`.
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { CtlError, ExitCode } from '../exit-code.js';
 
 export interface User {
@@ -25,7 +26,23 @@ export function tryRun([file = '', ...args]: readonly string[], options: SpawnSy
   const env = { PATH: `${process.env['PATH']}:${SYSTEM_PATH}` };
   const ended = spawnSync(file, args, { env, cwd: '/', timeout: TIMEOUT_MS, killSignal: 'SIGKILL', ...options });
   const failure = ended.status === 0 ? undefined : (ended.error?.message ?? `${ended.stderr}`.trim());
-  return { output: `${ended.stdout ?? ''}`.trim(), failure };
+  return { output: `${ended.stdout ?? ''}`.trim(), code: ended.status, failure };
+}
+
+/** Runs the server's command with only these variables. Root runs it as that user, who need not exist yet. */
+export function runAsService(userName: string, args: readonly string[], variables: Variables) {
+  const user = userNamed(userName);
+  const ids = [`--reuid=${user?.uid ?? UID}`, `--regid=${user?.gid ?? UID}`, user ? '--init-groups' : '--clear-groups'];
+  const asUser = process.getuid?.() === 0 ? [findProgram('setpriv', SYSTEM_PATH) ?? 'setpriv', ...ids] : [];
+  const env = { PATH: SYSTEM_PATH, ...variables, NODE_DISABLE_COMPILE_CACHE: '1' };
+  return tryRun([...asUser, '/usr/bin/env', NAME, ...args], { env });
+}
+
+export function findProgram(name: string, path: string): string | undefined {
+  return path
+    .split(':')
+    .map((directory) => join(directory, name))
+    .find((file) => existsSync(file));
 }
 
 /** @throws CtlError */
@@ -39,16 +56,17 @@ export function userNamed(name: string): User | undefined {
   return uid === undefined ? undefined : { uid: Number(uid), gid: Number(gid) };
 }
 
+/** The command that creates the service's user. `useradd` fails if it is to create a group that exists. */
+export function userCommand(uid = `${UID}`): string[] {
+  const group = tryRun(['getent', 'group', NAME]).failure === undefined ? ['--gid', NAME] : [];
+  const home = ['--home-dir', `/var/lib/${NAME}`, '--shell', '/usr/sbin/nologin'];
+  return ['useradd', '--system', '--uid', uid, ...group, ...home, NAME];
+}
+
 export function isPeerPortOpen(): boolean {
   // Port 2380, no remote address, and the state LISTEN.
   const listens = (table: string): boolean => /:094C 0+:0000 0A /.test(readFileSync(`/proc/net/${table}`, 'utf8'));
   return ['tcp', 'tcp6'].some((table) => attempt(() => listens(table)));
-}
-
-/** The lines `NAME=value` of a text, without quotes around the values. The last one for a name counts. */
-export function assignmentsIn(text: string): Variables {
-  const lines = text.matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2[ \t]*$/gm);
-  return Object.fromEntries([...lines].map(([, name, , value]) => [name, value]));
 }
 
 /** Undefined if what is read is missing or damaged. */

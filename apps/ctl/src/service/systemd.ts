@@ -3,10 +3,8 @@ import { existsSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { CtlError, ExitCode } from '../exit-code.js';
 import type { Installer } from './installer.js';
-import { assignmentsIn, isPeerPortOpen, NAME, tryRun, UID, type Variables } from './system.js';
+import { isPeerPortOpen, NAME, tryRun, type Variables } from './system.js';
 
-export const USER_COMMAND =
-  `useradd --system --uid ${UID} --home-dir /var/lib/${NAME} --shell /usr/sbin/nologin ${NAME}`.split(' ');
 /** A server that refuses its settings or its data exits before it opens its port, or soon after. */
 const WATCH_MS = { withPort: 3000, withoutPort: 10_000 };
 const POLL_MS = 100;
@@ -17,7 +15,10 @@ export type Service = ReturnType<typeof readService>;
 export function readService() {
   const unit = readUnit();
   const isLoaded = unit['LoadState'] === 'loaded';
-  const assignments = unit['Environment']?.match(/"(\\.|[^"])*"|\S+/g) ?? [];
+  const assignments = (unit['Environment']?.match(/"(\\.|[^"])*"|\S+/g) ?? []).map((one) =>
+    one.replace(/^"(.*)"$/, '$1').replace(/\\(["\\`$])/g, '$1'),
+  );
+  const environmentFiles = tryRun(['systemctl', 'show', '--property=EnvironmentFiles', NAME]).output;
   return {
     /** Undefined unless systemd runs this machine. */
     version: existsSync('/run/systemd/system')
@@ -27,12 +28,16 @@ export function readService() {
     isLoaded,
     /** A drop-in runs another program, or lets the service see home directories. */
     isStartCustomized: isLoaded && !(unit['ExecStart']?.includes(`env ${NAME}`) && unit['ProtectHome'] === 'yes'),
+    /** A drop-in runs another program, or gives it flags. */
+    hasOwnCommand: isLoaded && !unit['ExecStart']?.includes(`env ${NAME} ;`),
     isMasked: unit['LoadState'] === 'masked',
     isEnabled: unit['UnitFileState'] === 'enabled',
     isRunning: Number(unit['MainPID']) > 0,
     needsReload: unit['NeedDaemonReload'] === 'yes',
     /** Those of the unit and its drop-ins. */
-    variables: assignmentsIn(assignments.map((one) => one.replace(/^"(.*)"$/, '$1')).join('\n')),
+    variables: variablesIn(assignments.join('\n')),
+    /** In the order in which systemd reads them. */
+    environmentFiles: [...(environmentFiles.match(/(?<==)\/.*(?= \(ignore_errors=)/g) ?? [])],
   };
 }
 
@@ -41,10 +46,8 @@ export async function startService(installer: Installer, { isEnabled, isRunning 
   const { say } = installer.output;
   if (!isEnabled) installer.run(['systemctl', 'enable', NAME]);
   if (isRunning) {
-    if (!installer.needsRestart)
-      return say('The server keeps running. This run has changed nothing that needs a restart.');
     return say(
-      `The server keeps its former settings until you run, on one machine at a time: sudo systemctl restart ${NAME}`,
+      `The server keeps running. To apply a new release or changed settings, run on one machine at a time: sudo systemctl restart ${NAME}`,
     );
   }
   const { InvocationID: former } = readUnit();
@@ -52,7 +55,8 @@ export async function startService(installer: Installer, { isEnabled, isRunning 
   installer.run(['systemctl', 'start', '--no-block', NAME]);
   if (installer.isDryRun) return;
   await watchStart(former);
-  say(`The server has started. To read its log, run: ${READ_LOG}`);
+  if (Number(readUnit()['MainPID']) > 0) return say(`The server has started. To read its log, run: ${READ_LOG}`);
+  say('The start is queued, and the server does not run yet. To see what it waits for, run: systemctl list-jobs');
 }
 
 /** `former` is the id of the previous start. */
@@ -71,6 +75,9 @@ async function watchStart(former: string | undefined): Promise<void> {
 }
 
 function readUnit(): Variables {
-  const lines = tryRun(['systemctl', 'show', NAME]).output.matchAll(/^(\w+)=(.*)$/gm);
-  return Object.fromEntries([...lines].map(([, name, value]) => [name, value]));
+  return variablesIn(tryRun(['systemctl', 'show', NAME]).output);
+}
+
+function variablesIn(lines: string): Variables {
+  return Object.fromEntries([...lines.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]));
 }

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LAST_RELEASE, lacksReleases } from '@understudy/testbed';
 import { expect, it } from 'vitest';
+import { READ_AS_MEANT } from '../environment-lines.js';
 import { blocksOf, describeManual, Operator } from './manual.js';
 
 const INSTALL = 'sudo ctl --cluster-dir cluster service install';
@@ -12,7 +13,8 @@ const UNIT = '/etc/systemd/system/understudy.service';
 const PID = 'systemctl show -P MainPID understudy';
 /** Any write changes this. */
 const FINGERPRINT = `sudo find /etc /var/backups /var/lib -path '*/lib/understudy/*' -prune -o -path '*/understudy/prod/*' -prune -o -type f -printf '%p %C@\\n' | sort`;
-const NO_RESTART = 'The server keeps running. This run has changed nothing that needs a restart.\n';
+const NO_RESTART =
+  'The server keeps running. To apply a new release or changed settings, run on one machine at a time: sudo systemctl restart understudy\n';
 
 /** One host with a folder that lists only itself. */
 async function loneHost(initFlags = ''): Promise<Operator> {
@@ -129,12 +131,44 @@ describeManual('the systemd service', () => {
       await operator.run(1, `sudo sh -ec '${repair}'`);
     }
 
-    await operator.run(1, 'cp -r cluster typo; echo no-such-setting: 1 >> typo/understudy.yaml');
-    const failed = await operator.attempt(1, INSTALL.replace(' cluster', ' typo'));
-    expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/has exited.*no-such-setting/) });
-    expect(await operator.run(1, 'sudo journalctl --unit understudy --priority err')).toContain('no-such-setting');
+    // Only a start finds that the machine lacks an address.
+    await operator.run(
+      1,
+      'cp -r cluster moved; echo listen-client-urls: https://10.0.9.9:2379 >> moved/understudy.yaml',
+    );
+    const failed = await operator.attempt(1, INSTALL.replace(' cluster', ' moved'));
+    expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/has exited.*10\.0\.9\.9/) });
+    expect(await operator.run(1, 'sudo journalctl --unit understudy --priority err')).toContain('10.0.9.9');
     await operator.run(1, INSTALL);
     await operator.sees(1, /OK/, 'ctl put hello world');
+  });
+
+  it('refuses the variables that systemd would misread, and reads the others as it does', async () => {
+    const operator = await loneHost();
+    const use = (text: string): Promise<string> => {
+      writeFileSync(join(operator.home(1), 'variables'), text);
+      return operator.run(1, `sudo install -D -m 600 variables ${ENVIRONMENT}`);
+    };
+    await use('A=1\nexport KEY="not for the journal"\n');
+    const message = await refusal(operator);
+    expect(message).toContain(`line 2 of ${ENVIRONMENT}`);
+    expect(message).not.toContain('not for the journal');
+    await use('PATH=/usr/local/bin\n');
+    expect(await refusal(operator)).toContain('would not find systemd-notify in its PATH');
+    await use('NODE_OPTIONS=--no-such-option\n');
+    expect(await refusal(operator)).toContain("Node does not start with the service's variables");
+
+    await use(READ_AS_MEANT.map(([written], at) => `V${at}${written}\n`).join(''));
+    await operator.run(1, 'sudo groupadd --system understudy');
+    await install(operator);
+    const variables = (await operator.run(1, `sudo cat /proc/$(${PID})/environ`)).split('\0');
+    expect(variables).toEqual(expect.arrayContaining(READ_AS_MEANT.map(([, value], at) => `V${at}=${value}`)));
+  });
+
+  it('says that the start is queued while the unit waits for another', async () => {
+    const operator = await loneHost();
+    await operator.run(1, 'sudo systemd-run --no-block -p Type=oneshot -p Before=understudy.service sleep infinity');
+    expect(await operator.run(1, INSTALL)).toContain('The start is queued');
   });
 
   it('turns off the messages that an old systemd would lose', async () => {

@@ -1,0 +1,23 @@
+/** What follows a variable's name in an environment file, and the value that systemd then gives it. */
+export const READ_AS_MEANT: readonly (readonly [written: string, value: string])[] = [
+  ['=', ''],
+  ['=""', ''],
+  [' = spaced  ', 'spaced'],
+  ['=wJa/K7+bPx==', 'wJa/K7+bPx=='],
+  ['=#first#second', '#first#second'],
+  ['=a;b', 'a;b'],
+  ['=pa$word$', 'pa$word$'],
+  ['=$2b$10$abc', '$2b$10$abc'],
+  ["='$HOME # `id` \\n'", '$HOME # `id` \\n'],
+  ['="a # b; C=d" ', 'a # b; C=d'],
+  ['="\\$HOME \\"x\\" \\\\ \\d"', '$HOME "x" \\ \\d'],
+  ['=\\$HOME\\ \\#\\\\d', '$HOME #\\d'],
+  ["=it's", "it's"],
+  ['="a"\'b\'c', 'abc'],
+  ['=--one=1 --title="a b"', '--one=1 --title="a b"'],
+  ['=failoverAfter=9s paused=true', 'failoverAfter=9s paused=true'],
+  ['=one,\\\ntwo', 'one,two'],
+  ['="-----BEGIN-----\nQQ==\n-----END-----"', '-----BEGIN-----\nQQ==\n-----END-----'],
+  ['=Grün a~b', 'Grün a~b'],
+  ['=1\n  # export A=$B \\\n\n; a note', '1'],
+];
