@@ -25,6 +25,10 @@ export async function readClusterDir(folder: string) {
     file,
     caFile,
     passwordFile,
+    /** The values of the settings that name a file, as they are written. */
+    namedFiles: Object.entries({ ...settings, ...Object(settings['peer-transport-security']) }).flatMap(
+      ([name, value]) => (name.endsWith('-file') ? String(value) : []),
+    ),
     /** The text of any setting; empty if there is none. */
     setting,
     machines: reading(() => hostList(setting('machines')), `${file}: machines: `),

@@ -13,6 +13,7 @@ import { environmentOf } from '../service/environment-file.js';
 import { folderFiles } from '../service/folder-files.js';
 import { Installer } from '../service/installer.js';
 import { dataDirOf, obstacles } from '../service/obstacles.js';
+import { serverRefusal } from '../service/server-check.js';
 import { userCommand, userNamed } from '../service/system.js';
 import { readService, startService } from '../service/systemd.js';
 import { installUnit } from '../service/unit-files.js';
@@ -22,6 +23,7 @@ interface InstallFlags {
   zone?: string;
   start: boolean;
   dryRun?: boolean;
+  skipCheck?: boolean;
 }
 
 export function addServiceCommands(program: Command, { io }: RunContext): void {
@@ -30,9 +32,10 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
     .description('install --cluster-dir and the systemd unit on this machine, and start the server')
     .option('--zone <name>', "this machine's rack or data center (default: as it is installed)")
     .option('--no-start', 'neither start the service, nor enable it at boot')
+    .option('--skip-check', "install without the server's check, although the service may then fail to start")
     .option('--dry-run', 'only print the steps')
     .addHelpText('after', '\nExample:\n  sudo ctl --cluster-dir cluster service install --zone a\n');
-  command.action(async ({ zone, start, dryRun = false }: InstallFlags) => {
+  command.action(async ({ zone, start, dryRun = false, skipCheck }: InstallFlags) => {
     const source = clusterDirOf(command, io.env);
     if (source === undefined) throw badArgs('service install needs --cluster-dir; sudo does not pass on variables');
     if (!/^\S{0,100}$/.test(zone ?? '')) throw badArgs('--zone must have no space, and at most 100 characters');
@@ -49,7 +52,9 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
     const service = readService();
     const environment = environmentOf(service, zone);
     const backups = await backupDirectoryOf(environment.variables['UNDERSTUDY_BACKUP_URL'] || folder.backupUrl);
-    const refusal = obstacles(service, environment.variables, folder).next().value;
+    const refusal =
+      obstacles(service, environment.variables, folder).next().value ??
+      (skipCheck ? undefined : serverRefusal(service, { folder, files, variables: environment.variables }, warn));
     if (refusal !== undefined && !dryRun) throw new CtlError(ExitCode.error, refusal);
     const dataDir = dataDirOf(environment.variables);
     if (folder.dataDir !== '' && resolve(folder.dataDir) !== dataDir) {

@@ -143,6 +143,37 @@ describeManual('the systemd service', () => {
     await operator.sees(1, /OK/, 'ctl put hello world');
   });
 
+  it('refuses settings with which the server would not start, also beside a running one', async () => {
+    const operator = await loneHost();
+    const withLine = (line: string): string =>
+      `rm -rf new; cp -r cluster new; echo '${line}' >> new/understudy.yaml; ${INSTALL.replace(' cluster', ' new')}`;
+    expect(await refusal(operator, withLine('quota-backend-byte: 1'))).toContain('unknown flag "quota-backend-byte"');
+    // These paths exist only after the installation.
+    await operator.run(1, "echo 'log-outputs: stderr,/var/lib/understudy/log' >> cluster/understudy.yaml");
+    await operator.run(1, "echo 'client-cert-file: /etc/understudy/cluster/ca.crt' >> cluster/understudy.yaml");
+    await operator.run(1, "echo 'client-key-file: /etc/understudy/cluster/ca.key' >> cluster/understudy.yaml");
+    await install(operator);
+
+    await operator.run(1, 'openssl rand -hex 16 > secret; sudo install -m 640 -g staff secret /etc/understudy/');
+    const secretIn = (file: string): string => withLine(`cluster-secret-file: ${file}`);
+    expect(await refusal(operator, withLine('election-timeout: 1'))).toContain('--election-timeout');
+    expect(await refusal(operator, secretIn('/home/admin/secret'))).toContain('home directories');
+    expect(await refusal(operator, secretIn('/etc/understudy/secret'))).toContain('EACCES');
+    await operator.run(1, `sudo usermod -aG staff understudy; ${secretIn('/etc/understudy/secret')}`);
+    await operator.run(1, `sudo mv /etc/understudy/secret /etc/understudy/cluster/; ${secretIn('secret')}`);
+    await operator.run(1, `${secretIn('/run/credentials/understudy.service/secret')} --skip-check`);
+    await operator.run(1, `${INSTALL}; echo UNDERSTUDY_LOG_LEVEL=loud | sudo tee -a ${ENVIRONMENT}`);
+    expect(await refusal(operator)).toContain('--log-level');
+    await operator.run(1, `sudo sed -i /loud/d ${ENVIRONMENT}`);
+    expect(await operator.run(1, `${INSTALL} -w json 2>/dev/null; ls /run | grep understudy-check || :`)).toBe(
+      '{"steps":[]}\n',
+    );
+
+    // The last release exits with 1 for any word that it does not know.
+    await operator.run(1, `printf '#!/bin/sh\\n[ $1 = --version ]' > old; sudo install old /usr/local/sbin/understudy`);
+    expect(await install(operator)).toContain('Warning: the settings are not checked');
+  });
+
   it('refuses the variables that systemd would misread, and reads the others as it does', async () => {
     const operator = await loneHost();
     const use = (text: string): Promise<string> => {
