@@ -25,6 +25,7 @@ export async function readClusterDir(folder: string) {
     file,
     caFile,
     passwordFile,
+    settings,
     /** The values of the settings that name a file, as they are written. */
     namedFiles: Object.entries({ ...settings, ...Object(settings['peer-transport-security']) }).flatMap(
       ([name, value]) => (name.endsWith('-file') ? String(value) : []),

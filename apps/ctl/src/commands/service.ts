@@ -11,6 +11,7 @@ import type { RunContext } from '../run-context.js';
 import { backupDirectoryOf, prepareBackupDirectory } from '../service/backup-directory.js';
 import { environmentOf } from '../service/environment-file.js';
 import { folderFiles } from '../service/folder-files.js';
+import { recordVersions, refuseStaleCopy } from '../service/folder-history.js';
 import { Installer } from '../service/installer.js';
 import { dataDirOf, obstacles } from '../service/obstacles.js';
 import { serverRefusal } from '../service/server-check.js';
@@ -23,6 +24,7 @@ interface InstallFlags {
   zone?: string;
   start: boolean;
   dryRun?: boolean;
+  revert?: boolean;
   skipCheck?: boolean;
 }
 
@@ -32,10 +34,11 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
     .description('install --cluster-dir and the systemd unit on this machine, and start the server')
     .option('--zone <name>', "this machine's rack or data center (default: as it is installed)")
     .option('--no-start', 'neither start the service, nor enable it at boot')
+    .option('--revert', 'let settings and files return to an earlier version')
     .option('--skip-check', "install without the server's check, although the service may then fail to start")
     .option('--dry-run', 'only print the steps')
     .addHelpText('after', '\nExample:\n  sudo ctl --cluster-dir cluster service install --zone a\n');
-  command.action(async ({ zone, start, dryRun = false, skipCheck }: InstallFlags) => {
+  command.action(async ({ zone, start, dryRun = false, revert, skipCheck }: InstallFlags) => {
     const source = clusterDirOf(command, io.env);
     if (source === undefined) throw badArgs('service install needs --cluster-dir; sudo does not pass on variables');
     if (!/^\S{0,100}$/.test(zone ?? '')) throw badArgs('--zone must have no space, and at most 100 characters');
@@ -49,6 +52,8 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
 
     const folder = await readClusterDir(source);
     const files = await folderFiles(source, folder);
+    const names = [...files.keys()];
+    if (!revert) await refuseStaleCopy(source, names);
     const service = readService();
     const environment = environmentOf(service, zone);
     const backups = await backupDirectoryOf(environment.variables['UNDERSTUDY_BACKUP_URL'] || folder.backupUrl);
@@ -65,6 +70,7 @@ export function addServiceCommands(program: Command, { io }: RunContext): void {
     const installer = new Installer({ say, warn }, dryRun);
     if (userNamed(userName) === undefined) installer.run(userCommand());
     await installer.copyFolder(files, userName);
+    await recordVersions(installer, source, names);
     if (backups !== undefined) prepareBackupDirectory(installer, backups, userName, folder.machines.length > 1);
     await installUnit(installer, service, environment.text, backups);
     if (start) await startService(installer, service);

@@ -7,7 +7,7 @@ import { shellArgument } from '../output/join-environment.js';
 import { attempt, mustRun, ROOT, userNamed } from './system.js';
 
 export const INSTALLED_FOLDER = '/etc/understudy/cluster';
-const REPLACED = '/etc/understudy/replaced';
+export const REPLACED = '/etc/understudy/replaced';
 
 export class Installer {
   /** The descriptions of the steps so far. */

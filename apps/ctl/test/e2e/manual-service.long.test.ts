@@ -162,7 +162,7 @@ describeManual('the systemd service', () => {
     await operator.run(1, `sudo usermod -aG staff understudy; ${secretIn('/etc/understudy/secret')}`);
     await operator.run(1, `sudo mv /etc/understudy/secret /etc/understudy/cluster/; ${secretIn('secret')}`);
     await operator.run(1, `${secretIn('/run/credentials/understudy.service/secret')} --skip-check`);
-    await operator.run(1, `${INSTALL}; echo UNDERSTUDY_LOG_LEVEL=loud | sudo tee -a ${ENVIRONMENT}`);
+    await operator.run(1, `${INSTALL} --revert; echo UNDERSTUDY_LOG_LEVEL=loud | sudo tee -a ${ENVIRONMENT}`);
     expect(await refusal(operator)).toContain('--log-level');
     await operator.run(1, `sudo sed -i /loud/d ${ENVIRONMENT}`);
     expect(await operator.run(1, `${INSTALL} -w json 2>/dev/null; ls /run | grep understudy-check || :`)).toBe(
@@ -172,6 +172,18 @@ describeManual('the systemd service', () => {
     // The last release exits with 1 for any word that it does not know.
     await operator.run(1, `printf '#!/bin/sh\\n[ $1 = --version ]' > old; sudo install old /usr/local/sbin/understudy`);
     expect(await install(operator)).toContain('Warning: the settings are not checked');
+  });
+
+  it('refuses a copy that would undo a change, unless that is intended', async () => {
+    const operator = await loneHost();
+    await install(operator);
+    await operator.run(1, 'echo quota-backend-bytes: 8GiB | sudo tee -a /etc/understudy/cluster/understudy.yaml');
+    expect(await refusal(operator)).toContain('would undo a change of quota-backend-bytes');
+    await operator.run(
+      1,
+      `${INSTALL} --revert; sudo cmp cluster/understudy.yaml /etc/understudy/cluster/understudy.yaml`,
+    );
+    expect(await install(operator)).toBe(NO_RESTART);
   });
 
   it('refuses the variables that systemd would misread, and reads the others as it does', async () => {
