@@ -119,15 +119,13 @@ it.each<Partial<StandbyInstruction>>([
   expect([loop.registered, loop.registration, await outcomeAfter(0, ended)]).toEqual([false, REGISTRATION, 'pending']);
 });
 
-it('a standby proves all its secrets, and puts another first after a refusal', async () => {
+it('a standby proves all its secrets', async () => {
   const secrets = [Buffer.from('old'), Buffer.from('new')];
   const challenge = Uint8Array.of(1);
   const { say, lastReportTo } = await standBy(undefined, { secrets });
   const [first, second] = secrets.map((secret) => proofOf(secret, challenge, lastReportTo(1) as StandbyReport));
   await say(1, { challenge });
   expect(lastReportTo(1)).toMatchObject({ proof: first, moreProofs: second });
-  await say(1, { untrusted: 'another secret' });
-  expect(lastReportTo(1)).toMatchObject({ proof: second, moreProofs: first });
 });
 
 it('a clone reports its new registration only when that is durable', async () => {

@@ -38,7 +38,7 @@ export interface FieldChange {
 type RemovalScope = 'all' | 'unused' | 'recent';
 
 export interface SavedFields {
-  /** The text of each top-level field's initial value. Earlier releases read and write only this. */
+  /** The text of each top-level field's initial value. A stored state may have only this. */
   readonly texts: ReadonlyMap<string, string>;
   readonly details: Uint8Array | undefined;
 }
