@@ -108,7 +108,7 @@ export function buildProgram(context: RunContext): Command {
  */
 export async function run(args: readonly string[], io: Io): Promise<number> {
   const { words, execWords } = goStyleArguments(args);
-  const context: RunContext = { io, execWords, exitCode: ExitCode.ok };
+  const context: RunContext = { io, words, execWords, exitCode: ExitCode.ok };
   const program = buildProgram(context);
   const called = commandAt(program, commandWords(words));
   try {

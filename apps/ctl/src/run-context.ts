@@ -10,6 +10,8 @@ import type { Printer } from './output/printer.js';
 
 export interface RunContext {
   readonly io: Io;
+  /** The command line, without `execWords`. */
+  readonly words: readonly string[];
   /** The words after `--` of a `watch`: a program to run. */
   readonly execWords: readonly string[];
   /** Set by a command that has already printed its own failure. */

@@ -90,7 +90,7 @@ describe('command lines in the style of Go', () => {
       env: {},
       interrupted: new AbortController().signal,
     };
-    const context = { io, execWords: [], exitCode: 0 };
+    const context = { io, words: [], execWords: [], exitCode: 0 };
     const commandsOf = (command: Command): Command[] => [command, ...command.commands.flatMap(commandsOf)];
     const options = commandsOf(buildProgram(context)).flatMap((command) => command.options);
     const switches = options.filter(({ required, optional }) => !required && !optional);

@@ -88,6 +88,7 @@ export const methodIds: Readonly<Record<string, number>> = {
   'understudy.v1.Integrity/Scrub': 110,
   'understudy.v1.IntegrityPeer/Read': 111,
   'understudy.v1.IntegrityPeer/NextPart': 112,
+  'understudy.v1.Integrity/Rescue': 113,
   'understudy.v1.InspectionPeer/Inspect': 115,
   'understudy.v1.Ladder/TransferLeadership': 116,
 };

@@ -87,6 +87,7 @@ it('the table has the kinds and paths of etcd', () => {
     'Observe server-stream',
     'Register bidi',
     'Observe server-stream',
+    'Rescue server-stream',
     'Watch server-stream',
     'ServerReflectionInfo bidi',
   ]);

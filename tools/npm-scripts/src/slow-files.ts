@@ -19,6 +19,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/recover.test.ts',
   'apps/ctl/test/e2e/scrub.test.ts',
   'apps/ctl/test/e2e/second-disaster.test.ts',
+  'apps/ctl/test/e2e/snapshot-save.test.ts',
   'apps/ctl/test/e2e/status.test.ts',
   'apps/ctl/test/e2e/users.test.ts',
   'apps/ctl/test/e2e/wal-engines.test.ts',

@@ -1,17 +1,15 @@
 // snapshot save and status: writes the state of one member to a file, and describes the content of such a file.
-import type { Client } from '@understudy/client';
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { printerFor, resolveGlobalFlags } from '../global-flags.js';
 import { lineWriter } from '../io.js';
-import { humanBytes } from '../output/human-bytes.js';
 import { type RunContext, withClient } from '../run-context.js';
+import { downloadSnapshot, rescueSnapshot } from '../snapshots/download-snapshot.js';
 import { statIfExists } from '../snapshots/stat-if-exists.js';
 import { commandGroup } from './command-group.js';
+import { CONSISTENCY, type ConsistencyFlag, isSerializable } from './consistency-flag.js';
 import { addSnapshotExport } from './snapshot-export.js';
 import { addSnapshotRestore } from './snapshot-restore.js';
-
-const PROGRESS_BYTES = 64 * 1024 * 1024;
 
 export function addSnapshotCommands(program: Command, context: RunContext): void {
   const group = commandGroup(
@@ -19,20 +17,24 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
     'snapshot',
     'save the state of a member to a file, and inspect or restore such files',
   );
-  const save = group.command('save').description('save the state of a member; of --endpoints, there must be one');
+  const save = group.command('save').description('save every acknowledged write; of --endpoints, there must be one');
   save.argument('[words...]').usage('[options] <file>');
-  save.action(async (words: string[]) => {
+  save
+    .option(...CONSISTENCY)
+    .addHelpText('after', '\n--consistency=s needs no quorum. It rescues what the member has, which may lack writes.');
+  save.action(async (words: string[], own: ConsistencyFlag) => {
     const [file] = words;
     if (file === undefined || words.length > 1) throw badArgs('snapshot save expects one argument');
-    await withClient(context, save, async ({ client, flags }) => {
-      const [endpoint = ''] = flags.endpoints;
+    const download = isSerializable(own) ? rescueSnapshot : downloadSnapshot;
+    await withClient(context, save, async (scope) => {
+      const { flags } = scope;
       // Any machine of a cluster folder's list will do.
       if (flags.endpoints.length > 1 && (flags.hasEndpoints || flags.clusterDir === undefined)) {
         throw badArgs(`snapshot must be requested to one selected node, not multiple [${flags.endpoints.join(' ')}]`);
       }
       // Loads a state machine, which few commands need.
       const { saveSnapshot } = await import('../snapshots/save-snapshot.js');
-      const target = await saveSnapshot(download(context, client, endpoint), file);
+      const target = await saveSnapshot(download(context, scope), file);
       // If the snapshot itself goes to standard output, messages go to standard error.
       lineWriter(target === 'file' ? context.io.stdout : context.io.stderr)(`Snapshot saved at ${file}`);
     });
@@ -57,19 +59,5 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
       totalKey: keys,
       totalSize: bytes,
     });
-  });
-}
-
-function download({ io }: RunContext, client: Client, endpoint: string): AsyncIterable<Uint8Array> {
-  const errorLine = lineWriter(io.stderr);
-  let shownAt = 0;
-  return client.maintenance.snapshot({
-    endpoint,
-    signal: io.interrupted,
-    onProgress: ({ bytes, remainingBytes }) => {
-      if (bytes - shownAt < PROGRESS_BYTES) return;
-      shownAt = bytes;
-      errorLine(`${humanBytes(bytes)} of about ${humanBytes(bytes + remainingBytes)}`);
-    },
   });
 }

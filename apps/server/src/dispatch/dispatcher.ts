@@ -4,6 +4,7 @@
  */
 
 import {
+  IntegrityService,
   isReadOnlyCall,
   type MethodDescriptor,
   type MethodPermission,
@@ -35,8 +36,11 @@ import { LeaderRequired } from './leader-required.js';
 import { withinDeadline } from './within-deadline.js';
 
 const OPEN_TO_ALL: ReadonlySet<MethodPermission> = new Set(['none', 'watch']);
-/** Its request may have the login. */
-const CHECKS_ITS_CALLER = ObserverService.methods.observe.path;
+/** Their requests may have the login. */
+const CHECK_THEIR_CALLER: ReadonlySet<string> = new Set([
+  ObserverService.methods.observe.path,
+  IntegrityService.methods.rescue.path,
+]);
 
 export interface CallForwarder {
   /** Whether this call is for a voter. */
@@ -216,7 +220,7 @@ export class Dispatcher implements RpcTarget {
       return new DeferredStream(sink, opened);
     }
     checkExecution(this.#member, method, {}, call);
-    if (OPEN_TO_ALL.has(method.permission) || method.path === CHECKS_ITS_CALLER) return start();
+    if (OPEN_TO_ALL.has(method.permission) || CHECK_THEIR_CALLER.has(method.path)) return start();
     const admitted =
       this.#leaderCalls?.has(method) === true ? this.#leaderCalls.catchUpOnAccess(call) : Promise.resolve();
     const opened = admitted

@@ -61,7 +61,7 @@ const REFUSALS: Record<GatedCode, (method: MethodDescriptor, call: Call) => RpcS
   migrating: refusalByMigration,
   'second-leader': () => ({
     code: StatusCode.UNAVAILABLE,
-    text: 'understudy: a copy of this only voter leads more voters; use that cluster, or stop it. Serializable reads and snapshots still work here',
+    text: 'understudy: a copy of this only voter leads more voters; use that cluster, or stop it. Serializable reads still work here',
     retryable: true,
     outcome: 'not-applied',
   }),

@@ -1,6 +1,6 @@
 /**
- * The methods that a member answers while it does not vote: serializable ranges, its status, and methods about its own
- * disk. A reader also answers linearizable ranges, read-only transactions, watches and logins.
+ * The methods that a member answers while it does not vote: serializable ranges, a rescue, its status, and methods about
+ * its own disk. A reader also answers linearizable ranges, read-only transactions, watches and logins.
  */
 import {
   AuthService,
@@ -22,7 +22,7 @@ import {
 
 const { defragment, status } = MaintenanceService.methods;
 const { observe, report } = ObserverService.methods;
-const { scrub } = IntegrityService.methods;
+const { rescue, scrub } = IntegrityService.methods;
 const OF_ITSELF: ReadonlySet<string> = new Set(
   [status, defragment, scrub, LadderService.methods.memberView, observe, report].map(({ path }) => path),
 );
@@ -48,6 +48,7 @@ export function refusalByLearner({ kind }: MethodDescriptor): RpcStatus {
 export function isServedByLearner(method: MethodDescriptor, request: object, isReader: boolean): boolean {
   if (isNodeLocal(method) || method.service === StandbyService.typeName) return true;
   const { path } = method;
+  if (path === rescue.path) return true;
   // This stream is opened before its request is known, which `range-stream.ts` validates as a range.
   if (path === rangeStream.path) return true;
   if (isReader) return path === txn.path ? isReadOnlyTxn(request as TxnRequest) : SERVED_BY_READERS.has(path);

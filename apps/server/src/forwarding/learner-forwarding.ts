@@ -12,6 +12,7 @@ import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understud
 import {
   type HealthCheckResponse,
   HealthService,
+  IntegrityService,
   KVService,
   MaintenanceService,
   type MethodDescriptor,
@@ -119,6 +120,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     if (!this.forwards && this.#asking === null) return false;
     if (call.forwardedBy !== undefined || isNodeLocal(method) || OF_THIS_MEMBER.has(method.path)) return false;
     if (!this.#hasOwnState) return true;
+    if (method.path === IntegrityService.methods.rescue.path) return false;
     if (method.path === KVService.methods.range.path && (request as RangeRequest).serializable) return false;
     // A certificate cannot be forwarded. Such a caller is served here, as by a follower.
     const isKnownByCertificate = call.commonName !== undefined && (call.token ?? '') === '';

@@ -7,19 +7,12 @@ import { CorruptionCheck } from './corruption-check.js';
 import { addMaintenanceService } from './maintenance-service.js';
 import { addSnapshotService } from './snapshot-save.js';
 
-export function installMaintenance({
-  table,
-  member,
-  leaderCalls,
-  access,
-  tasks,
-  opened,
-  ladder,
-}: FeatureContext & LadderContext): void {
+export function installMaintenance(context: FeatureContext & LadderContext): void {
+  const { table, member, leaderCalls, access, tasks, opened, ladder } = context;
   const { config, logger, clusterId } = member;
   const { disk, folder } = opened.files;
   addMaintenanceService(table, member, leaderCalls, access, ladder.commands);
-  addSnapshotService(table, member, access);
+  addSnapshotService(table, context);
   if (config.autoCompaction.mode !== 'off') {
     const compaction = tasks.add(
       new AutoCompaction(member, config.autoCompaction, logger, { disk, folder, clusterId }),

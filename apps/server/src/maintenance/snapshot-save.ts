@@ -1,20 +1,23 @@
 /**
- * The stream of Maintenance.Snapshot: the member's state at one moment as a snapshot file of `@understudy/mvcc`, in
- * pieces, as fast as the client takes them.
+ * Streams the member's state at one moment as a snapshot file of `@understudy/mvcc`, in pieces, as fast as the client
+ * takes them. Maintenance.Snapshot never lacks an acknowledged write. Integrity.Rescue sends whatever the member has.
  */
 
 import { formatId } from '@understudy/cluster/internal/tables';
 import { writeSnapshot } from '@understudy/mvcc';
 import {
+  IntegrityService,
   MaintenanceService,
+  type RescueRequest,
   RpcError,
-  type SnapshotRequest,
   type SnapshotResponse,
   StatusCode,
 } from '@understudy/protocol';
-import type { ServiceTableBuilder } from '@understudy/rpc-server';
-import type { Access } from '../auth/access.js';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import { type AuthDeps, checkPassword } from '../auth/auth-service.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
+import { isOwnStop } from '../member/errors.js';
+import { DETECTORS } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
 import { timed } from '../telemetry/member-metrics.js';
 import { STORAGE_VERSION } from '../version.js';
@@ -26,17 +29,58 @@ const END_BYTES = 32;
 /** The export keeps deleted values on disk, so a client that stops reading loses it. */
 const MAX_STALL_MS = 60_000;
 
-type SnapshotStream = AnswerStream<SnapshotRequest, SnapshotResponse>;
+type SnapshotStream = Pick<AnswerStream<object, SnapshotResponse>, 'send' | 'drained' | 'closed'>;
 
-export function addSnapshotService(table: ServiceTableBuilder, member: Member, access: Access): void {
-  const method = MaintenanceService.methods.snapshot;
-  table.addStream(method, (sink, call) => {
-    // The sent state may be newer than the permission check when the stream was opened.
-    const demand = (request: SnapshotRequest): Promise<void> => access.demand(method, request, call);
-    return new AnswerStream(sink, (request, stream) =>
-      timed(member.metrics.works.snapshot, () => save(member, stream, () => demand(request))),
-    );
+const { snapshot } = MaintenanceService.methods;
+const { rescue } = IntegrityService.methods;
+
+export function addSnapshotService(table: ServiceTableBuilder, deps: AuthDeps): void {
+  const { member, access } = deps;
+  // The sent state may be newer than the permission check when the stream was opened.
+  const send = (stream: SnapshotStream, call: Call): Promise<void> =>
+    timed(member.metrics.works.snapshot, () => save(member, stream, () => access.demand(snapshot, {}, call)));
+  table.addStream(
+    snapshot,
+    (sink, call) =>
+      new AnswerStream(sink, async (_request, stream) => {
+        await demandEveryWrite(member, call);
+        await send(stream, call);
+      }),
+  );
+  table.addStream(
+    rescue,
+    (sink, call) =>
+      new AnswerStream(sink, async (request: RescueRequest, stream) => {
+        await logInLocally(deps, request, call);
+        // Without a quorum, a refusal would blame the missing leader.
+        await access.demand(rescue, request, call).catch(() => access.check(rescue, request, call));
+        await send(stream, call);
+      }),
+  );
+}
+
+/** Resolves when the member has every write that was acknowledged before the call. Throws an RpcError. */
+async function demandEveryWrite(member: Member, call: Call): Promise<void> {
+  // Its own vote is its quorum, so the barrier would pass.
+  const secondLeader = DETECTORS['second-leader'](member);
+  if (secondLeader !== null) throw unconfirmed(secondLeader);
+  await member.readBarrier(call).catch((error: RpcError) => {
+    throw isOwnStop(error) ? error : unconfirmed(error.text);
   });
+}
+
+/** The code is not UNAVAILABLE, after which etcdctl would retry without end and without a word. */
+function unconfirmed(reason: string): RpcError {
+  const text = `understudy: no quorum confirms that this member has every acknowledged write (${reason}); ask another member, or rescue its data with "ctl snapshot save --consistency=s FILE"`;
+  return new RpcError(StatusCode.FAILED_PRECONDITION, text, { retryable: true, outcome: 'not-applied' });
+}
+
+/** Identifies the caller by the users that this member knows. The login gives no token, so it allows no other call. */
+async function logInLocally(deps: AuthDeps, { user, password }: RescueRequest, call: Call): Promise<void> {
+  const { enabled, revision } = deps.member.state.mvcc.auth;
+  if (!enabled || user === '') return;
+  await checkPassword(deps, { name: user, password }, call);
+  call.identity = { user, revision, lasting: false };
 }
 
 /** `demand` rejects if the caller has no permission for the present state. */

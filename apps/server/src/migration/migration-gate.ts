@@ -5,6 +5,7 @@
 import {
   ElectionService,
   etcdErrors,
+  IntegrityService,
   KVService,
   LeaseService,
   LockService,
@@ -18,9 +19,12 @@ import type { Call, StreamHandler, StreamSink } from '@understudy/rpc-server';
 import { CLOSED_FOR_MIGRATION, type Closable, EMPTY_REVISION, isClosed } from '../member/migration-status.js';
 
 const { snapshot, hash, hashKV } = MaintenanceService.methods;
+const { rescue } = IntegrityService.methods;
 const SERVICES = [KVService, WatchService, LeaseService, LockService, ElectionService];
 const GATED: ReadonlySet<string> = new Set(
-  [...SERVICES.flatMap(({ methods }) => Object.values(methods)), snapshot, hash, hashKV].map(({ path }) => path),
+  [...SERVICES.flatMap(({ methods }) => Object.values(methods)), snapshot, rescue, hash, hashKV].map(
+    ({ path }) => path,
+  ),
 );
 
 export function isDataMethod({ path }: MethodDescriptor): boolean {

@@ -1,11 +1,10 @@
-import { type SnapshotRequest, StatusCode } from '@understudy/protocol';
+import { MaintenanceService, type SnapshotRequest, StatusCode } from '@understudy/protocol';
 import type { ServiceTableBuilder, TypedStreamHandler } from '@understudy/rpc-server';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Access } from '../../src/auth/access.js';
+import type { AuthDeps } from '../../src/auth/auth-service.js';
 import { addSnapshotService } from '../../src/maintenance/snapshot-save.js';
-import type { Member } from '../../src/member/member.js';
 
 it('a snapshot is aborted and released when its client reads nothing for a minute', async () => {
   const directory = await StateDirectory.open('/state', new MemoryDisk());
@@ -16,11 +15,22 @@ it('a snapshot is aborted and released when its client reads nothing for a minut
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const metrics = { works: { snapshot: { startTimer: () => vi.fn() } } };
-  const member = { state, metrics, id: 1, clusterId: 2, header: () => ({}) } as unknown as Member;
+  const member = {
+    state,
+    metrics,
+    id: 1,
+    clusterId: 2,
+    findings: { identity: {} },
+    readBarrier: async () => {},
+    header: () => ({}),
+  };
   const sink = { send: () => false, end: vi.fn() };
-  const addStream = (_: unknown, open: (to: typeof sink) => TypedStreamHandler<SnapshotRequest>) =>
-    open(sink).onMessage({});
-  addSnapshotService({ addStream } as unknown as ServiceTableBuilder, member, { demand() {} } as unknown as Access);
+  const addStream = (method: unknown, open: (to: typeof sink) => TypedStreamHandler<SnapshotRequest>) =>
+    method === MaintenanceService.methods.snapshot && open(sink).onMessage({});
+  addSnapshotService(
+    { addStream } as unknown as ServiceTableBuilder,
+    { member, access: { demand() {} } } as unknown as AuthDeps,
+  );
   await vi.advanceTimersByTimeAsync(59_000);
   expect(close).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(1000);

@@ -134,6 +134,7 @@ export class Maintenance {
 
   /**
    * Streams a snapshot file of a member's state in chunks. Its hash is verified before the iteration ends.
+   * By default, it has every acknowledged write, and fails without a quorum as a read does.
    * @throws ClientError DATA_LOSS if the hash does not match
    */
   snapshot(options: SnapshotOptions = {}): AsyncGenerator<Uint8Array, void, undefined> {

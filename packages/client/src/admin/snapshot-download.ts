@@ -1,19 +1,24 @@
 // Downloads a member's snapshot and checks the hash at its end. A slow reader slows the server down. The snapshot comes
 // from one member in one stream; if the stream breaks, the caller must begin again.
 import {
+  IntegrityService,
+  KVService,
   MaintenanceService,
+  type MethodDescriptor,
+  RangeRequest,
   type RpcError,
-  type SnapshotRequest,
   SnapshotResponse,
+  StatusCode,
   type StreamSink,
 } from '@understudy/protocol';
 import { limitTime, onAbort } from '@understudy/waiting';
 import type { Dispatcher } from '../calls/dispatcher.js';
+import type { Credentials } from '../connections/credentials.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
 import type { PieceHash, Platform } from '../connections/platform.js';
 import type { Stream } from '../connections/transport.js';
-import { known, type Names } from '../contracts/arguments.js';
-import { ClientError, serverError } from '../contracts/client-error.js';
+import { choice, known, type Names, text } from '../contracts/arguments.js';
+import { ClientError, invalidArgument, serverError } from '../contracts/client-error.js';
 import { compareBytes, joinBytes } from '../runtime/bytes.js';
 
 export interface SnapshotProgress {
@@ -26,18 +31,42 @@ export interface SnapshotProgress {
 export interface SnapshotOptions {
   /** The member whose snapshot is read. Default: any voter. */
   readonly endpoint?: string | undefined;
+  /**
+   * With `linearizable` (the default), the file has every write that was acknowledged before the call, which needs a
+   * quorum. `serializable` rescues whatever the member has, also from a learner.
+   */
+  readonly consistency?: 'linearizable' | 'serializable' | undefined;
+  /**
+   * Only with `serializable`, for a client without `auth`: the member verifies this login itself. A client's own login
+   * needs a quorum.
+   */
+  readonly login?: Credentials | undefined;
   /** Called after each chunk. */
   readonly onProgress?: ((progress: SnapshotProgress) => void) | undefined;
   /** Ends the download with `CANCELLED`. */
   readonly signal?: AbortSignal | undefined;
-  /** Milliseconds until the first connection must be open. Default: the client's `timeoutMs`. */
+  /** Milliseconds until a quorum must have answered, or the connection must be open. Default: the client's `timeoutMs`. */
   readonly timeoutMs?: number | undefined;
 }
 
-const SNAPSHOT_OPTIONS: Names<SnapshotOptions> = { endpoint: true, onProgress: true, signal: true, timeoutMs: true };
+const SNAPSHOT_OPTIONS: Names<SnapshotOptions> = {
+  endpoint: true,
+  consistency: true,
+  login: true,
+  onProgress: true,
+  signal: true,
+  timeoutMs: true,
+};
+const SERIALIZABLE = { linearizable: false, serializable: true } as const;
+
+const { snapshot } = MaintenanceService.methods;
+const { rescue } = IntegrityService.methods;
+const ANY_READ = RangeRequest.create({ key: Uint8Array.of(0), countOnly: true });
 
 /** The file ends with the SHA-256 of everything before. */
 const HASH_BYTES = 32;
+
+type SnapshotMethod = MethodDescriptor<object, SnapshotResponse, 'server-stream'>;
 
 interface Piece {
   readonly blob: Uint8Array;
@@ -56,11 +85,13 @@ export async function* downloadSnapshot(
   timeoutMs: number,
   options: SnapshotOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { onProgress } = known(options, SNAPSHOT_OPTIONS);
+  const { consistency = 'linearizable', login, onProgress } = known(options, SNAPSHOT_OPTIONS);
+  const isSerializable = choice('consistency', consistency, SERIALIZABLE);
+  if (login !== undefined && !isSerializable) throw invalidArgument('login needs the consistency serializable');
   if (sha256 === undefined) {
     throw new ClientError('UNIMPLEMENTED', 'a browser cannot check a snapshot', { outcome: 'not-applied' });
   }
-  const pieces = await open(dispatcher, timeoutMs, options);
+  const pieces = await (isSerializable ? openRescue : openConfirmed)(dispatcher, timeoutMs, options);
   const check = new TrailingHash(sha256());
   let bytes = 0;
   try {
@@ -80,10 +111,39 @@ export async function* downloadSnapshot(
   }
 }
 
+/** etcd and Understudy 0.2.0 send whatever they have. So a linearizable read first brings the member up to date. */
+async function openConfirmed(dispatcher: Dispatcher, timeoutMs: number, options: SnapshotOptions): Promise<Pieces> {
+  const read = { endpoint: options.endpoint, signal: options.signal, timeoutMs: options.timeoutMs };
+  const memberId = await dispatcher
+    .call(KVService.methods.range, ANY_READ, read, ({ header }) => header?.memberId, false)
+    .catch((error: ClientError) => {
+      // Such a user is not root. The server logs the denial of the snapshot itself.
+      if (error.code !== 'PERMISSION_DENIED') throw error;
+    });
+  const endpoint = options.endpoint ?? (memberId ? dispatcher.endpointOf(memberId) : undefined);
+  return open(dispatcher, timeoutMs, { ...options, endpoint }, snapshot, {});
+}
+
+/** The snapshot of a server without this method needs no quorum either. */
+async function openRescue(dispatcher: Dispatcher, timeoutMs: number, options: SnapshotOptions): Promise<Pieces> {
+  const { user, password } = options.login ?? { user: '', password: '' };
+  const request = { user: text('login.user', user), password: text('login.password', password) };
+  const pieces = await open(dispatcher, timeoutMs, options, rescue, request);
+  if (pieces.failure?.code !== StatusCode.UNIMPLEMENTED) return pieces;
+  pieces.close();
+  return open(dispatcher, timeoutMs, options, snapshot, {});
+}
+
 /** A stream that is refused for its token is opened again with a new one. */
-async function open(dispatcher: Dispatcher, timeoutMs: number, options: SnapshotOptions): Promise<Pieces> {
+async function open(
+  dispatcher: Dispatcher,
+  timeoutMs: number,
+  options: SnapshotOptions,
+  method: SnapshotMethod,
+  request: object,
+): Promise<Pieces> {
   for (let refusals = 0; ; refusals += 1) {
-    const pieces = new Pieces(await connect(dispatcher, timeoutMs, options), options.signal);
+    const pieces = new Pieces(await connect(dispatcher, timeoutMs, options), method, request, options.signal);
     await pieces.arrival();
     if (pieces.failure === undefined || !dispatcher.renewToken(pieces.state, pieces.failure, refusals)) return pieces;
     pieces.close();
@@ -124,14 +184,14 @@ class Pieces implements StreamSink {
   private ended = false;
   private error: Error | undefined = undefined;
   private readonly unlisten: () => void;
-  private readonly stream: Stream<SnapshotRequest> | undefined;
+  private readonly stream: Stream<object> | undefined;
 
-  constructor(state: EndpointState, signal: AbortSignal | undefined) {
+  constructor(state: EndpointState, method: SnapshotMethod, request: object, signal: AbortSignal | undefined) {
     this.state = state;
     this.unlisten = onAbort(signal, () => this.fail(cancelled(state)));
     try {
-      this.stream = state.connection?.session.openStream(MaintenanceService.methods.snapshot, this);
-      this.stream?.send({});
+      this.stream = state.connection?.session.openStream(method, this);
+      this.stream?.send(request);
       this.stream?.halfClose();
     } catch (error) {
       this.end(error as RpcError);

@@ -219,6 +219,11 @@ export class Dispatcher implements CallOwner {
     return await this.streams.wait(route, signal);
   }
 
+  /** The name of an endpoint whose connection leads to this member; undefined if there is none. */
+  endpointOf(memberId: number): string | undefined {
+    return this.pool.connectedTo(memberId)?.endpoint.name;
+  }
+
   /** For a stream that has failed, after `refusals` refused tokens. Returns true if the endpoint gets a new token. */
   renewToken(state: EndpointState, error: RpcError, refusals: number): boolean {
     const { hint } = this.pool.classify(error, refusals);

@@ -187,6 +187,10 @@ export class EndpointPool {
     return undefined;
   }
 
+  connectedTo(memberId: number): EndpointState | undefined {
+    return this.states.find(({ connection }) => connection?.memberId === memberId);
+  }
+
   /** @throws ClientError if the name is no endpoint */
   named(name: string): EndpointState {
     const known = this.states.find(({ endpoint }) => endpoint.name === name) ?? this.extras.get(name);

@@ -232,6 +232,7 @@ export {
   BackupReportRequest,
   BackupReportResponse,
   IntegrityReport,
+  RescueRequest,
   ScrubRequest,
   ScrubResponse,
   StateReadRequest,

@@ -154,6 +154,7 @@ import {
   BackupResetResponse,
   BackupReportRequest,
   BackupReportResponse,
+  RescueRequest,
   ScrubRequest,
   ScrubResponse,
   StateReadRequest,
@@ -1306,7 +1307,10 @@ export const BackupPeerService: {
 
 export const IntegrityService: {
   readonly typeName: 'understudy.v1.Integrity';
-  readonly methods: { readonly scrub: MethodDescriptor<ScrubRequest, ScrubResponse, 'unary'> };
+  readonly methods: {
+    readonly scrub: MethodDescriptor<ScrubRequest, ScrubResponse, 'unary'>;
+    readonly rescue: MethodDescriptor<RescueRequest, SnapshotResponse, 'server-stream'>;
+  };
 } = {
   typeName: 'understudy.v1.Integrity',
   methods: {
@@ -1319,6 +1323,17 @@ export const IntegrityService: {
       output: ScrubResponse,
       http: [{ method: 'POST', path: '/understudy/v1/integrity/scrub' }],
       id: 110,
+      permission: 'admin',
+    },
+    rescue: {
+      service: 'understudy.v1.Integrity',
+      name: 'Rescue',
+      path: '/understudy.v1.Integrity/Rescue',
+      kind: 'server-stream',
+      input: RescueRequest,
+      output: SnapshotResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/integrity/rescue' }],
+      id: 113,
       permission: 'admin',
     },
   },

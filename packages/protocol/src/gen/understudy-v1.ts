@@ -11376,6 +11376,77 @@ export const IntegrityReport: MessageType<IntegrityReport> = {
   },
 };
 
+/** A token needs a quorum, so the member verifies this login itself. */
+export interface RescueRequest {
+  user: string;
+  password: string;
+}
+
+export function sizeRescueRequest(m: RescueRequest): number {
+  let n = 0;
+  if (m.user !== '') n += 1 + sizeOfString(m.user);
+  if (m.password !== '') n += 1 + sizeOfString(m.password);
+  return n;
+}
+
+export function writeRescueRequest(m: RescueRequest, w: WireWriter): void {
+  if (m.user !== '') {
+    w.byte(10);
+    w.string(m.user);
+  }
+  if (m.password !== '') {
+    w.byte(18);
+    w.string(m.password);
+  }
+}
+
+export function readRescueRequest(r: WireReader, end: number): RescueRequest {
+  let user: string = '';
+  let password: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        user = r.string(end);
+        break;
+      case 18:
+        password = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.RescueRequest', RescueRequest.fields);
+    }
+  }
+
+  return { user, password };
+}
+
+export const RescueRequest: MessageType<RescueRequest> = {
+  typeName: 'understudy.v1.RescueRequest',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'user', 'user', 'user', 'string'),
+    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
+  ],
+  create(init?: Partial<RescueRequest>): RescueRequest {
+    return { user: init?.user ?? '', password: init?.password ?? '' };
+  },
+  sizeOf: sizeRescueRequest,
+  encode(m: RescueRequest): Uint8Array {
+    const w = beginMessage(sizeRescueRequest(m));
+    writeRescueRequest(m, w);
+    return w.take();
+  },
+  write: writeRescueRequest,
+  encodeInto(m: RescueRequest, w: WireWriter): void {
+    w.reserve(sizeRescueRequest(m));
+    writeRescueRequest(m, w);
+  },
+  decode(bytes: Uint8Array): RescueRequest {
+    const r = new WireReader(bytes);
+    return readRescueRequest(r, r.end);
+  },
+};
+
 export type ScrubRequest = Record<never, never>;
 
 export function sizeScrubRequest(_m: ScrubRequest): number {

@@ -3,7 +3,7 @@
  * refused, or that changed nothing, leaves no event: programs retry some until they are accepted.
  */
 
-import { MaintenanceService } from '@understudy/protocol';
+import { IntegrityService, MaintenanceService } from '@understudy/protocol';
 import { type ServiceTable, toRpcError } from '@understudy/rpc-server';
 import { withTimeout } from '@understudy/waiting';
 import type { Member } from '../../member/member.js';
@@ -30,19 +30,26 @@ export function withCommandEvents(table: ServiceTable, member: Member, recorder:
   return { unary, checks: table.checks, streams: withSnapshotEvents(table.streams, recorder) };
 }
 
-/** A download is recorded when it begins, since one that breaks off has also revealed data. */
+const DOWNLOADS: ReadonlyMap<string, string> = new Map([
+  [MaintenanceService.methods.snapshot.path, 'snapshot save'],
+  [IntegrityService.methods.rescue.path, 'snapshot save --consistency=s'],
+]);
+
+/** A download is recorded with its first piece, since one that breaks off has also revealed data. */
 function withSnapshotEvents(streams: ServiceTable['streams'], recorder: EventRecorder): ServiceTable['streams'] {
   const result = new Map(streams);
   for (const [method, open] of streams) {
-    if (method.path !== MaintenanceService.methods.snapshot.path) continue;
+    const text = DOWNLOADS.get(method.path);
+    if (text === undefined) continue;
     result.set(method, (sink, call) => {
-      void recorder.record({
-        kind: 'command',
-        type: 'snapshot',
-        text: 'snapshot save',
-        user: call.identity?.user ?? '',
-      });
-      return open(sink, call);
+      let hasBegun = false;
+      const send: typeof sink.send = (message) => {
+        if (!hasBegun)
+          void recorder.record({ kind: 'command', type: 'snapshot', text, user: call.identity?.user ?? '' });
+        hasBegun = true;
+        return sink.send(message);
+      };
+      return open({ send, end: (error) => sink.end(error) }, call);
     });
   }
   return result;
