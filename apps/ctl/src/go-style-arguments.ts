@@ -16,6 +16,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--dest-insecure-skip-tls-verify',
   '--dest-insecure-transport',
   '--detail',
+  '--discard-backed-up-writes',
   '--dry-run',
   '--salvage',
   '--etcd-stopped',
@@ -79,19 +80,21 @@ export function goStyleArguments(args: readonly string[]): GoStyleArguments {
   const flagged = end < 0 ? args : args.slice(0, end);
   const rest = end < 0 ? [] : args.slice(end + 1);
   const command = calledCommand(args);
-  const words = flagged.flatMap((word) => plainFlag(word, command === 'user'));
+  const words = flagged.flatMap((word) => plainFlag(word, command));
   if (command === 'watch') return { words, execWords: rest };
   return { words: end < 0 ? words : [...words, '--', ...rest], execWords: [] };
 }
 
-function plainFlag(word: string, ofUsers: boolean): string[] {
+function plainFlag(word: string, command: string | undefined): string[] {
   if (/^-w=/.test(word)) return ['-w', word.slice(3)];
   const [flag, value] = splitOnce(word);
   if (value === undefined || !SWITCHES.has(flag)) return [word];
+  // For `backup restore`, it takes a number.
+  if (flag === '--timeline' && command === 'backup') return [word];
   if (TRUE.has(value)) return [flag];
   // Other values are left as they are: the parser refuses them.
   if (!FALSE.has(value)) return [word];
-  const on = ON_BY_DEFAULT.has(flag) || (ofUsers && flag === '--interactive');
+  const on = ON_BY_DEFAULT.has(flag) || (command === 'user' && flag === '--interactive');
   return on ? [`--no-${flag.slice(2)}`] : [];
 }
 

@@ -215,7 +215,8 @@ recover() {
   if ! $yes; then ctl recover $DATA --dry-run; fi
   confirm "$others"
   check_stopped
-  ctl recover $DATA --yes
+  ctl recover $DATA --yes ||
+    fail "no claim was deleted. To restore the backups instead, run \"$0 restore $name --namespace=$namespace\". To pass a flag that ctl names, append it after --"
   close_pod
   delete_claims "$others"
   if [ "$survivor" -ge "$replicas" ]; then

@@ -38,6 +38,24 @@ export interface Survivor extends ForcedCluster {
   readonly salvage?: Losses & { readonly originals: string };
 }
 
+export interface Inspection {
+  readonly survivor: Survivor;
+  readonly raisedRevision: number;
+  /** Undefined if the state has no record of this member. */
+  readonly member: { readonly name: string; readonly peerUrls: readonly string[] } | undefined;
+  /** What `@understudy/backup` compares with the backups. */
+  readonly position: {
+    readonly clusterId: string;
+    readonly ownerId: string | null;
+    readonly location: NonNullable<BackupsRow['location']> | null;
+    readonly revision: number;
+    readonly committedIndex: number;
+    readonly losesRecords: boolean;
+  };
+}
+
+type BackupsRow = SurvivorState['state']['ladder']['backups'];
+
 export interface RecoveryOptions {
   readonly mode: RecoveryMode;
   /** Added to the revision; if it is not 0, the history is compacted. Default 0. */
@@ -58,7 +76,7 @@ export async function inspectSurvivor(dataDir: string): Promise<Survivor> {
 export async function inspectRecovery(
   dataDir: string,
   { mode, bumpRevision: bump = 0 }: RecoveryOptions,
-): Promise<{ survivor: Survivor; raisedRevision: number }> {
+): Promise<Inspection> {
   const owner = ownerOfArchive(dataDir);
   const { member } = owner === null ? await findStoppedMember(dataDir) : partsOf(dataDir);
   if (owner === null) await offerArchives(dataDir).catch(throwAsConfigError);
@@ -67,9 +85,13 @@ export async function inspectRecovery(
   if (report.identityFault !== null) {
     throw new ConfigError(`it is not known which member the log in ${dataDir} is of: ${report.identityFault}`);
   }
-  const { forced, revision, raisedRevision, losses } = await rehearseRecovery(dataDir, {
+  const { forced, revision, raisedRevision, losses, backups, record } = await rehearseRecovery(dataDir, {
     ...survivorHost(mode),
-    finish: async (forced, log, opened) => ({ forced, ...(await replay(log, opened, bump)) }),
+    finish: async (forced, log, opened) => {
+      const replayed = await replay(log, opened, bump);
+      const { ladder, members } = opened.state;
+      return { forced, ...replayed, backups: ladder.backups, record: members.get(forced.memberId) };
+    },
   });
   const { damage, acknowledged, recovery } = report;
   const survivor = {
@@ -80,7 +102,15 @@ export async function inspectRecovery(
     damage: damage === null ? null : `${damage.what} ${damage.where}: ${damage.detail}`,
     acknowledgedIndex: Math.max(forced.lastIndex, acknowledged?.lastIndex ?? 0, recovery?.highWaterIndex ?? 0),
   };
-  return { survivor, raisedRevision };
+  const position = {
+    clusterId: formatId(forced.formerClusterId),
+    ownerId: backups.ownerId,
+    location: backups.location ?? null,
+    revision,
+    committedIndex: Math.min(forced.knownCommitted, forced.lastIndex),
+    losesRecords: losses !== undefined,
+  };
+  return { survivor, raisedRevision, member: record, position };
 }
 
 /** Throws ConfigError if the directory has archives only. They may be of any age, so the operator has to name one. */

@@ -56,6 +56,13 @@ describe.skipIf(lacks('jq'))('the runbook', { tags: ['slow'] }, () => {
     expect(calls).not.toContain('--replicas=0');
   });
 
+  it('deletes no claim if the recovery is refused, and names the restore', () => {
+    const claims = print({ items: [0, 1].map((ordinal) => ({ metadata: { name: `data-db-${ordinal}` } })) });
+    const { status, stderr, calls } = runbook('recover db --survivor=0', { 'get pvc': claims, 'data --yes': 'false' });
+    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining('runbook.sh restore db') });
+    expect(calls).not.toMatch(/shop delete pvc/);
+  });
+
   it('raises the revision of a survivor, unless it is told otherwise or the image cannot', () => {
     expect(runbook('recover db --survivor=0').calls).toContain('--yes --bump-revision=1000000000\n');
     expect(runbook('recover db --survivor=0 -- --bump-revision 0').calls).toContain('--yes --bump-revision 0\n');

@@ -15,6 +15,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/observing.test.ts',
   'apps/ctl/test/e2e/outcome.test.ts',
   'apps/ctl/test/e2e/process.test.ts',
+  'apps/ctl/test/e2e/recover-behind-backups.test.ts',
   'apps/ctl/test/e2e/recover-damaged.test.ts',
   'apps/ctl/test/e2e/recover.test.ts',
   'apps/ctl/test/e2e/scrub.test.ts',

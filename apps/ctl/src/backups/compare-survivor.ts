@@ -1,75 +1,73 @@
-// Tells `recover` whether the backups have writes that a survivor lacks.
-import type { Chain } from '@understudy/backup';
-import type { Survivor } from '@understudy/data-dir';
+// Compares the survivor of `recover` with the backups, and words the refusals that follow from them.
+import type { SurvivorComparison } from '@understudy/backup/internal';
+import type { Inspection } from '@understudy/data-dir/internal';
 import type { Command } from 'commander';
 import { CtlError, ExitCode } from '../exit-code.js';
+import { clusterDirOf } from '../global-flags.js';
 import type { Io } from '../io.js';
-import { hexId } from '../output/byte-text.js';
+import { shellArgument } from '../output/join-environment.js';
+import type { RunContext } from '../run-context.js';
+import { commandLine, retyped } from '../typed-command.js';
 import { archiveFlagsOf, withArchive } from './archive-flags.js';
 
-type Position = Pick<Survivor, 'formerClusterId' | 'revision' | 'lastIndex' | 'knownCommitted' | 'salvage'>;
+export const DISCARD_FLAG = '--discard-backed-up-writes';
 
-/** A store that fails does not prevent a recovery: the disaster may have hit it too. */
 export async function compareWithBackups(
   command: Command,
   io: Io,
-  survivor: Position,
-  raisedRevision: number,
-): Promise<string[]> {
-  if (!(await archiveFlagsOf(command, io)).backupUrl) return [notChecked('if the cluster has any, give --backup-url')];
-  let chains: readonly Chain[];
+  { position }: Inspection,
+): Promise<SurvivorComparison> {
+  const { compareSurvivor, knownBackups, notCompared } = await import('@understudy/backup/internal');
+  if (!(await archiveFlagsOf(command, io)).backupUrl) {
+    const known = knownBackups(position);
+    if (known === null) return notCompared('if the cluster has any, give --backup-url', false);
+    const endpoint = known.endpoint === undefined ? '' : `?endpoint=${known.endpoint}`;
+    return notCompared(`the cluster has backups, so add --backup-url ${shellArgument(known.url + endpoint)}`);
+  }
   try {
-    ({ chains } = await withArchive(command, io, (archive, { listBackups }) => listBackups(archive, io.interrupted)));
+    return await withArchive(command, io, (archive) => compareSurvivor(archive, position, io.interrupted));
   } catch (error) {
     if (io.interrupted.aborted) throw error;
-    return [notChecked((error as Error).message)];
+    // The disaster may have hit the key file too, and that must not prevent every recovery.
+    return notCompared((error as Error).message);
   }
-  refuseShortBump(survivor, raisedRevision, chains);
-  return comparisonLines(survivor, chains);
+}
+
+/** The lines with the commands that go on if the backups may have writes that the survivor in `dataDir` lacks. */
+export function waysOn(
+  { io, words }: RunContext,
+  command: Command,
+  { member }: Inspection,
+  { dataDir, timeline }: { readonly dataDir: string; readonly timeline: number | undefined },
+): string[] {
+  const forced = retyped({ words: words.filter((word) => word !== '--dry-run') }, DISCARD_FLAG);
+  const discard = `to recover this member without what the backups have, run: ${forced}`;
+  if (timeline === undefined) return [discard];
+  const { backupUrl, backupKeyFile } = command.opts<{ backupUrl?: string; backupKeyFile?: string }>();
+  const folder = clusterDirOf(command, io.env);
+  // A folder supplies the name and the URL of the new member.
+  const own = folder === undefined ? member : undefined;
+  const flags = {
+    'cluster-dir': folder,
+    'backup-url': backupUrl,
+    'backup-key-file': backupKeyFile,
+    timeline,
+    'data-dir': dataDir,
+    name: own?.name,
+    'initial-advertise-peer-urls': own?.peerUrls.join(),
+    'initial-cluster': own?.peerUrls.map((url) => `${own.name}=${url}`).join(),
+  };
+  const given = Object.entries(flags).flatMap(([flag, value]) => (value ? `--${flag}=${value}` : []));
+  const restore = commandLine(['backup', 'restore', ...given]);
+  return [`to restore the backups instead, move the content of ${dataDir} away, and run: ${restore}`, discard];
 }
 
 /** An earlier recovery from another directory may have issued the raised revisions already. Throws CtlError. */
-export function refuseShortBump(
-  { revision }: Pick<Position, 'revision'>,
-  raisedRevision: number,
-  chains: readonly Pick<Chain, 'lastRevision'>[],
-): void {
-  const issued = Math.max(0, ...chains.map(({ lastRevision }) => lastRevision));
+export function refuseShortBump(revision: number, raisedRevision: number, issued: number): void {
   if (raisedRevision === revision || raisedRevision > issued) return;
   const enough = issued - revision + (raisedRevision - revision);
   throw new CtlError(
     ExitCode.error,
     `the backups reach revision ${issued}, so revisions from ${raisedRevision} on would be issued again. Restore them instead, or use --bump-revision ${enough}; nothing was changed`,
   );
-}
-
-/** `chains` are oldest first. A cluster may have several timelines, and each is compared. */
-export function comparisonLines(survivor: Position, chains: readonly Chain[]): string[] {
-  const clusterId = hexId(survivor.formerClusterId);
-  const heads = [...new Map(chains.map((chain) => [chain.timeline.number, chain])).values()];
-  const firstOwn = heads.findIndex(({ timeline }) => timeline.clusterId === clusterId);
-  if (firstOwn === -1) return [notChecked(`that location has no restorable backup of cluster ${clusterId}`)];
-  return heads.slice(firstOwn).map((head) => {
-    const { timeline, lastRevision, untilMs } = head;
-    const end = `timeline ${timeline.number} ends at revision ${lastRevision}, as of ${new Date(untilMs).toISOString()}`;
-    const lead =
-      timeline.clusterId === clusterId
-        ? leadOf(head, survivor)
-        : `may be newer, from the later cluster ${timeline.clusterId}`;
-    if (lead === null) return `backups: not newer than this member; ${end}`;
-    return `backups: ${lead}; ${end}. To keep that state, run "ctl backup restore --timeline ${timeline.number}" instead`;
-  });
-}
-
-/** Null if the survivor has everything. Revisions alone do not show that: users, roles and leases change without one. */
-function leadOf({ lastRevision, lastIndex }: Chain, survivor: Position): string | null {
-  if (lastRevision > survivor.revision) return `NEWER than this member, which has revision ${survivor.revision}`;
-  if (survivor.salvage) return 'may have keys that the salvage loses';
-  const committed = Math.min(survivor.knownCommitted, survivor.lastIndex);
-  if (lastIndex <= committed) return null;
-  return `may be newer: they reach index ${lastIndex}, and this member's log is certain only up to ${committed}`;
-}
-
-function notChecked(reason: string): string {
-  return `backups: not checked, so they may be newer than this member; ${reason}`;
 }

@@ -1,8 +1,9 @@
 // recover: creates a cluster of one from the data directory of one survivor. It first lists what is kept and what may
-// be lost.
+// be lost. It discards writes that the backups have only if a flag says so.
 import type { Survivor } from '@understudy/data-dir';
 import type { Command } from 'commander';
-import { compareWithBackups } from '../backups/compare-survivor.js';
+import { addArchiveFlags } from '../backups/archive-flags.js';
+import { compareWithBackups, DISCARD_FLAG, refuseShortBump, waysOn } from '../backups/compare-survivor.js';
 import { unlistedSurvivorLines } from '../cluster-dir/unlisted-survivor.js';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { clusterDirOf, resolveGlobalFlags } from '../global-flags.js';
@@ -13,17 +14,18 @@ import { salvageLines } from '../output/salvage-lines.js';
 import type { RunContext } from '../run-context.js';
 
 const WORD = 'recover';
+const REFUSAL = `the backups may have writes that this member lacks, so nothing was changed. Restore them with "ctl backup restore", or add ${DISCARD_FLAG}; the output has the details`;
 
 interface RecoverFlags {
   yes?: boolean;
   dryRun?: boolean;
   salvage?: boolean;
   bumpRevision?: number;
+  discardBackedUpWrites?: boolean;
 }
 
 export function addRecoverCommand(program: Command, context: RunContext): void {
-  program
-    .command('recover')
+  addArchiveFlags(program.command('recover'))
     .description('after a permanent loss of quorum, make the directory of a survivor a cluster of one')
     .argument('<data-dir>', 'the --data-dir of a member that does not run, or a folder removed-… in it')
     .option('--yes', 'do not ask')
@@ -34,29 +36,33 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
       atLeast(0, 'bump-revision'),
     )
     .option('--salvage', 'if the state is damaged, keep its intact records and list the lost keys')
-    .option(
-      '--backup-url <url>',
-      'check whether these backups are newer than the survivor; or UNDERSTUDYCTL_BACKUP_URL',
-    )
+    .option(DISCARD_FLAG, 'recover even if the backups have writes that the survivor lacks, or cannot be read')
     .action(async (dataDir: string, flags: RecoverFlags, command: Command) => {
       const line = lineWriter(context.io.stdout);
       // Imported only here: it is a whole server, which no other command needs.
       const parts = await import('../server-parts.js');
       const options = { mode: flags.salvage ? 'salvage' : 'exact', bumpRevision: flags.bumpRevision } as const;
-      const { survivor, raisedRevision } = await reached(() => parts.inspectRecovery(dataDir, options));
+      const inspection = await reached(() => parts.inspectRecovery(dataDir, options));
+      const { survivor, raisedRevision } = inspection;
+      const ownDir = parts.ownerOfArchive(dataDir) ?? dataDir;
       if (flags.dryRun === true && resolveGlobalFlags(command, context.io.env).writeOut === 'json') {
         return line(survivorJson(survivor));
       }
       for (const text of survivorLines(survivor)) line(text);
-      const comparison = await compareWithBackups(command, context.io, survivor, raisedRevision);
       line(revisionLine(survivor, raisedRevision, flags));
-      for (const text of comparison) line(text);
+      const backups = await compareWithBackups(command, context.io, inspection);
+      for (const text of backups.findings) line(`backups: ${text}`);
+      if (backups.mayLoseWrites && flags.discardBackedUpWrites !== true) {
+        const ways = waysOn(context, command, inspection, { dataDir: ownDir, timeline: backups.newerTimeline });
+        for (const text of ways) line(text);
+        if (flags.dryRun !== true) throw new CtlError(ExitCode.error, REFUSAL);
+      }
+      refuseShortBump(survivor.revision, raisedRevision, backups.highestRevision);
       if (flags.dryRun === true) return;
       if (flags.yes !== true && !(await confirmed(context.io))) {
         throw new CtlError(ExitCode.error, 'nothing was changed');
       }
       const { clusterId, memberId } = await reached(() => parts.recover(dataDir, { ...options, inspected: survivor }));
-      const ownDir = parts.ownerOfArchive(dataDir) ?? dataDir;
       line(`done: ${ownDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`);
       line('start it with its flags as they were, then add new members with empty directories');
       line('standbys follow it if they know its address; any other machine needs an empty directory and --join');

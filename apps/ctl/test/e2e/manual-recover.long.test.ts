@@ -242,7 +242,7 @@ describeManual('upgrades and recovery', () => {
         await loseTwoVoters(operator, setup);
         const dryRun = setup.adapt((blocksOf('disasters.md', 'Recover a lost quorum')[0] as Block).commands);
         const compare = withFlags(dryRun, `${flags.match(/--backup-url \S+/) ?? ''}`);
-        expect(await operator.run(1, compare)).toMatch(/^backups: (not|may be) newer/m);
+        expect(await operator.run(1, compare)).toMatch(/^backups: not newer/m);
         await operator.follow(readFor(setup, 'disasters.md', 'Restore a backup')(), {
           varies: [/\d users? and \w+ policy/],
         });

@@ -147,8 +147,8 @@ export interface ServerOptions {
   /** Password of discoveryUser. */
   readonly discoveryPassword?: string;
   /**
-   * After a permanent loss of quorum, turn this member into a single-member cluster with its current data. Remove
-   * the flag after that start. Default: false.
+   * After a permanent loss of quorum, turn this member into a single-member cluster with its current data, unless
+   * the backups may be newer. Remove the flag after that start. Default: false.
    */
   readonly forceNewCluster?: boolean;
   /** "any", or "standby-only": this machine is never made a member. Default: "any". */

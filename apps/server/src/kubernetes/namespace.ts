@@ -40,7 +40,7 @@ export async function refuseCopy(environment: Environment, pod: StatefulSetConfi
   if (origin === undefined || urls.some((url) => ordinalIn(pod, url) !== null)) return;
   throw ConfigError.forFlag(
     'data-dir',
-    `${dataDir} is a copy from namespace ${origin}, and has the ids of the cluster there. To make it a cluster of its own in ${actual}: scale to 0, give the release its own backup URL and certificate if it has any, run "ctl recover" on the volume of one voter, delete the other volume claims, and scale up`,
+    `${dataDir} is a copy from namespace ${origin}, and has the ids of the cluster there. To make it a cluster of its own in ${actual}: scale to 0, give the release its own backup URL and certificate if it has any, run "ctl recover --discard-backed-up-writes" on the volume of one voter, delete the other volume claims, and scale up`,
   );
 }
 

@@ -4,3 +4,10 @@ export { listTimelines } from '../archive/archive.js';
 export { keyIdOf } from '../format/keys.js';
 export { NEXT_TIMELINE } from '../making/ledger.js';
 export { findSeedUse, isSamePlace, recordSeedUse } from '../making/seed.js';
+export {
+  compareSurvivor,
+  knownBackups,
+  notCompared,
+  type SurvivorComparison,
+  type SurvivorPosition,
+} from '../restore/compare-survivor.js';

@@ -3,4 +3,4 @@
 export { type CheckedLog, checkLog } from '../check-log.js';
 export { peerUrlsInFolder } from '../folder-traces.js';
 export { refuseRunningRestore } from '../restore-place.js';
-export { inspectRecovery, recover } from '../survivor.js';
+export { type Inspection, inspectRecovery, recover } from '../survivor.js';

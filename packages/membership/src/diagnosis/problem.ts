@@ -224,7 +224,7 @@ const KINDS = {
   'data-set-aside': [
     'info',
     'keeps data that this cluster may lack',
-    'Read a copy of it with "ctl recover", or delete those folders from its data directory.',
+    'Read a copy of it with "ctl recover --discard-backed-up-writes", or delete those folders from its data directory.',
   ],
   'version-pending': ['info', '', ''],
 } satisfies Record<AlarmKind | MemberFault, Kind> & Record<string, Kind>;

@@ -207,7 +207,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       default: false,
-      help: 'after a permanent loss of quorum, turn this member into a single-member cluster with its current data. Remove the flag after that start',
+      help: 'after a permanent loss of quorum, turn this member into a single-member cluster with its current data, unless the backups may be newer. Remove the flag after that start',
     },
   ],
 };
