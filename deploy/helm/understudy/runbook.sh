@@ -21,7 +21,7 @@ options:
   --replicas COUNT       how many pods to start afterwards; default: as many as before
   --attach-timeout TIME  how long recover waits for a volume that no running pod has; default: 1m
 
-Flags after -- go to "ctl recover" or "ctl backup|snapshot restore", such as --salvage or --to-time.
+Flags after -- go to "ctl recover" or "ctl backup|snapshot restore", such as --salvage, --to-time or --access.
 Needs kubectl and jq.
 END
 }

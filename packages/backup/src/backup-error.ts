@@ -14,19 +14,23 @@ export type BackupErrorCode =
   | ('invalid' | 'denied' | 'full' | 'unavailable')
   | ('damaged' | 'unsupported' | 'no-key' | 'not-found' | 'other-cluster' | 'overtaken');
 
+type Reason = 'missing' | 'branches' | 'revoked-access' | 'unknown-access';
+
 export class BackupError extends Error {
   override readonly name = 'BackupError';
   /**
    * Set if an operator has to decide.
    * - `missing`: the store has none of the backups that the cluster remembers, or its directory does not exist
    * - `branches`: several timelines were alive at the same time, and the restore names none
+   * - `revoked-access`: the restore would bring back access that the newest backup no longer has
+   * - `unknown-access`: the restore needs the users of the newest backup, which cannot be read
    */
-  readonly reason?: 'missing' | 'branches';
+  readonly reason?: Reason;
 
   constructor(
     readonly code: BackupErrorCode,
     message: string,
-    options?: { readonly cause?: unknown; readonly reason?: 'missing' | 'branches' },
+    options?: { readonly cause?: unknown; readonly reason?: Reason },
   ) {
     super(message, options);
     if (options?.reason !== undefined) this.reason = options.reason;

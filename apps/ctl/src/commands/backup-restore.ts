@@ -2,16 +2,18 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { BackupError, Restore, RestoreOptions } from '@understudy/backup';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { addArchiveFlags, withArchive } from '../backups/archive-flags.js';
 import { lateVoterWarning } from '../backups/late-voter.js';
 import { parseTime, timeText } from '../backups/time-argument.js';
-import { badArgs } from '../exit-code.js';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
 import { atLeast } from '../number-argument.js';
+import { visible } from '../output/visible-text.js';
 import type { RunContext } from '../run-context.js';
 import { progressOf } from '../snapshots/progress.js';
 import { counted } from '../snapshots/summary.js';
+import { retyped } from '../typed-command.js';
 import {
   addMemberFlags,
   type MemberFlags,
@@ -25,9 +27,11 @@ interface RestoreFlags extends MemberFlags {
   toTime?: number;
   timeline?: number;
   bumpRevision?: number;
+  access?: 'newest' | 'earlier';
 }
 
-export function addBackupRestore(group: Command, { io }: RunContext): void {
+export function addBackupRestore(group: Command, context: RunContext): void {
+  const { io } = context;
   const command = group.command('restore').description('create the data directory of a member of a new cluster');
   addArchiveFlags(command.argument('[words...]').usage('[options]'))
     .option('--to-revision <revision>', 'the state right after this revision was made', atLeast(1, 'to-revision'))
@@ -36,6 +40,12 @@ export function addBackupRestore(group: Command, { io }: RunContext): void {
       '--timeline <number>',
       'a timeline from "backup list" (default: the newest that has the state; required if several ran at the same time)',
       atLeast(1, 'timeline'),
+    )
+    .addOption(
+      new Option(
+        '--access <which>',
+        'the users, passwords and roles of the newest backup, or the earlier ones even if they were revoked since (default: the earlier ones, unless any was revoked)',
+      ).choices(['newest', 'earlier']),
     )
     .option(
       '--bump-revision <count>',
@@ -51,18 +61,19 @@ export function addBackupRestore(group: Command, { io }: RunContext): void {
     if (flags.toRevision !== undefined && flags.toTime !== undefined) {
       throw badArgs('give --to-revision or --to-time, not both');
     }
-    await restore(command, io, flags);
+    await restore(command, context, flags);
     warnOfClusterOfOne(command, io, 'the backup');
   });
 }
 
-function restore(command: Command, io: Io, flags: RestoreFlags): Promise<void> {
+function restore(command: Command, context: RunContext, flags: RestoreFlags): Promise<void> {
+  const { io } = context;
   return withArchive(command, io, async (archive, { listBackups, openRestore }) => {
     const { checkRestore, restoreSnapshot } = await import('../server-parts.js');
     const member = { ...memberOptions(flags), checkHash: true };
     await checkRestore(member);
     const state = await openRestore(archive, restoreOptions(io, flags, member.dataDir)).catch((error: BackupError) => {
-      throw error.reason === 'branches' ? badArgs(`${error.message}; choose one with --timeline`) : error;
+      throw withWayOn(context, error, flags);
     });
     try {
       const mustAgree = flags.bumpRevision === undefined && member.initialCluster?.includes(',');
@@ -71,7 +82,8 @@ function restore(command: Command, io: Io, flags: RestoreFlags): Promise<void> {
       const bump = { from: state.revision, to: state.raisedRevision };
       const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId, bump };
       const restored = await restoreSnapshot(withProgress(io, state), { ...member, inherited });
-      for (const line of [restoredLine(restored, member.dataDir), ...summary(state)]) lineWriter(io.stdout)(line);
+      for (const line of [restoredLine(restored, member.dataDir), ...summary(state, flags)])
+        lineWriter(io.stdout)(line);
       for (const line of notes) lineWriter(io.stderr)(`Warning: ${line}`);
     } finally {
       await state.close();
@@ -79,13 +91,26 @@ function restore(command: Command, io: Io, flags: RestoreFlags): Promise<void> {
   });
 }
 
+/** If the operator has to decide, it prints the choices. They are lines of their own, since an error is shortened. */
+function withWayOn(context: RunContext, error: BackupError, { access }: RestoreFlags): Error {
+  if (error.reason === 'branches') return badArgs(`${error.message}; choose one with --timeline`);
+  if (error.reason !== 'revoked-access' && error.reason !== 'unknown-access') return error;
+  const line = lineWriter(context.io.stderr);
+  const hasNewest = error.reason === 'revoked-access';
+  line(visible(error.message));
+  if (hasNewest) line(`for the newest users, passwords and roles, run: ${retyped(context, '--access=newest')}`);
+  line(`for the earlier users, passwords and roles, run: ${retyped(context, '--access=earlier')}`);
+  const choice = access === undefined ? 'choose the users with --access' : 'only --access=earlier can be restored';
+  return new CtlError(ExitCode.error, `nothing was written; ${choice}`, { cause: error });
+}
+
 function restoreOptions(io: Io, flags: RestoreFlags, dataDir: string): RestoreOptions {
   // On the volume that is to take the data: the system's temporary folder may be small, or in memory.
   let temporaryFolder = resolve(dataDir);
   while (!existsSync(temporaryFolder)) temporaryFolder = dirname(temporaryFolder);
-  const { toRevision: revision, toTime: timeMs, timeline, bumpRevision } = flags;
+  const { toRevision: revision, toTime: timeMs, timeline, bumpRevision, access = 'unless-revoked' } = flags;
   const onProgress = progressOf(io, 'Downloading');
-  return { revision, timeMs, timeline, bumpRevision, temporaryFolder, onProgress, signal: io.interrupted };
+  return { revision, timeMs, timeline, bumpRevision, access, temporaryFolder, onProgress, signal: io.interrupted };
 }
 
 async function* withProgress(io: Io, state: Restore): AsyncGenerator<Uint8Array> {
@@ -98,10 +123,16 @@ async function* withProgress(io: Io, state: Restore): AsyncGenerator<Uint8Array>
   }
 }
 
-function summary({ timeline, revision, raisedRevision, timeMs, leases, users, policy }: Restore): string[] {
+function summary(state: Restore, { access }: RestoreFlags): string[] {
+  const { timeline, revision, raisedRevision, timeMs, leases, users, policy, authEnabled } = state;
   const rest = `${counted(leases, 'lease')}, ${counted(users, 'user')} and ${policy === null ? 'no' : 'the'} policy`;
   return [
     `It is the state of revision ${revision} of timeline ${timeline.number}, as of ${timeText(timeMs)}, with ${rest}`,
+    ...(access === undefined
+      ? []
+      : [
+          `It has the ${access} users, passwords and roles, and authentication is ${authEnabled ? 'enabled' : 'disabled'}`,
+        ]),
     raisedRevision === revision
       ? 'The revision and the history are kept: restart all clients that have seen a later revision'
       : `The revision is raised to ${raisedRevision} and marked as compacted, so that clients read again`,

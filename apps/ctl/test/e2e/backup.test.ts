@@ -91,15 +91,31 @@ describe('a cluster with --backup-url', () => {
     expect((await capture(['backup', 'verify', `--backup-url=${url}`])).stdout).toContain('no key file is given');
   });
 
-  it('is restored to a revision, with the lease of that time, raised and compacted', async () => {
-    await withRestored([...place, `--to-revision=${before.revision}`], async ({ url: endpoint, raisedRevision }) => {
-      const restored = connect([endpoint]);
-      onTestFinished(() => restored.close());
-      expect(raisedRevision).toBe(2e9);
-      expect(await keysAt(restored, raisedRevision)).toEqual(before.keys);
-      expect(await restored.lease.timeToLive(before.lease)).toMatchObject({ grantedTtl: 600 });
-      await expect(keysAt(restored, before.revision)).rejects.toThrow('compacted');
+  it('is not restored to a time without authentication, unless a flag chooses the users', async () => {
+    const flags = [...place, `--to-revision=${before.revision}`];
+    const { code, stderr } = await capture(['backup', 'restore', ...flags, `--data-dir=${folder}/refused`]);
+    expect({ code, written: readdirSync(folder) }).toEqual({ code: 1, written: ['backups', 'key'] });
+    expect(stderr).toContain('no longer has: access without authentication');
+    expect(stderr).toMatch(/run: ctl backup restore .*refused --access=newest\n.*refused --access=earlier\n/);
+    await withRestored([...flags, '--access=newest'], async ({ url: endpoint, raisedRevision }) => {
+      await using root = connect([endpoint], ROOT);
+      expect(await keysAt(root, raisedRevision)).toEqual(before.keys);
+      expect((await capture([`--endpoints=${endpoint}`, 'get', 'kept'])).stderr).toContain('user name is empty');
     });
+  });
+
+  it('is restored to a revision, with the lease of that time, raised and compacted', async () => {
+    await withRestored(
+      [...place, `--to-revision=${before.revision}`, '--access=earlier'],
+      async ({ url: endpoint, raisedRevision }) => {
+        const restored = connect([endpoint]);
+        onTestFinished(() => restored.close());
+        expect(raisedRevision).toBe(2e9);
+        expect(await keysAt(restored, raisedRevision)).toEqual(before.keys);
+        expect(await restored.lease.timeToLive(before.lease)).toMatchObject({ grantedTtl: 600 });
+        await expect(keysAt(restored, before.revision)).rejects.toThrow('compacted');
+      },
+    );
   });
 
   it('keeps another cluster out of its prefix, which serves all the same', async () => {
@@ -183,6 +199,8 @@ it.each([
   [['restore', ...place, '--to-time=2031-02-30T14:30:00Z'], 'is not a time with a zone'],
   [['restore', ...place, '--to-time=2001-05-17 14:30+02:00'], 'has no backup that old'],
   [['restore', ...place, '--to-revision=999'], 'has no backup of revision 999; it has revisions 1 to 6, 2000000000 to'],
+  [['restore', ...place, '--access=both'], 'Allowed choices are newest, earlier'],
+  [['restore', ...place, '--timeline=1', '--to-revision=999'], 'it has revisions 1 to 6\n'],
   [['restore', ...place, '--to-revision=0'], '--to-revision is 0; it must be at least 1'],
 ])('bad flags are refused, and leave nothing (%#)', async (words, text) => {
   const dataDir = words[0] === 'restore' ? [`--data-dir=${folder}/refused`] : [];

@@ -1,17 +1,18 @@
 /** Makes a snapshot file of a past state from a chain of backups. It does not change the backups. */
 import { tmpdir } from 'node:os';
 import { packSnapshot, type SnapshotChange } from '@understudy/mvcc';
-import { type Archive, checkKeys } from '../archive/archive.js';
+import { type Archive, checkKeys, isFaultOfObject } from '../archive/archive.js';
 import { type ListedTimeline, readCatalog } from '../archive/catalog.js';
 import { BackupError } from '../backup-error.js';
 import type { Backup, Timeline } from '../format/names.js';
 import type { RevisionBump } from '../format/notes.js';
-import { type Policy, readRecords } from '../format/records.js';
-import { skippedWritesWarning } from './choose-branch.js';
+import { type AuthContent, type Policy, readRecords } from '../format/records.js';
+import { isReplacedBy, skippedWritesWarning } from './choose-branch.js';
 import { type ChosenChain, chooseChain, type RestoreTarget } from './choose-chain.js';
 import { HistoryCheck, overlap } from './history-check.js';
 import { isoTime } from './iso-time.js';
 import { Replay } from './replay.js';
+import { revokedAccess } from './revoked-access.js';
 import { Spool } from './spool.js';
 import { survey } from './survey.js';
 import { settingsWarning, timeWarning } from './uncertainty.js';
@@ -22,6 +23,14 @@ export interface RestoreOptions extends RestoreTarget {
    * becomes a multiple of a billion that is at least a billion above every revision under the prefix.
    */
   readonly bumpRevision?: number | undefined;
+  /**
+   * Which users, passwords and roles an earlier state gets, and whether it has authentication enabled. The last two
+   * values also read the newest backup.
+   * - `earlier` (the default): its own
+   * - `newest`: those of the newest backup
+   * - `unless-revoked`: its own, but it fails if they allow something that the newest backup does not
+   */
+  readonly access?: 'earlier' | 'newest' | 'unless-revoked' | undefined;
   /** For a temporary copy of the chain, as large as that is in the store. Default: the system's. */
   readonly temporaryFolder?: string | undefined;
   /** Called during the download. */
@@ -40,6 +49,7 @@ export interface Restore {
   readonly keys: number;
   readonly leases: number;
   readonly users: number;
+  readonly authEnabled: boolean;
   /** Null if the cluster had none. */
   readonly policy: Policy | null;
   /**
@@ -73,23 +83,23 @@ export async function openRestore(archive: Archive, options: RestoreOptions = {}
   try {
     const chosen = await fetchChain(archive, listed, spool, options);
     const { timeline, chain } = chosen;
-    async function* history(replay = new Replay(options)): AsyncGenerator<readonly SnapshotChange[]> {
-      for (const backup of chain) {
-        const records = readRecords(backup.name, spool.content(backup, options.signal));
-        yield* replay.read(backup, records, backup === chain.at(-1));
-      }
-    }
+    const history = (replay = new Replay(options)) => replayChain(replay, chain, spool, options.signal);
     const state = new Replay(options);
     const live = await survey(history(state), Infinity);
+    const access = await chooseAccess(
+      state.access,
+      () => newestAccess(archive, listed, chosen, spool, options),
+      options,
+    );
     const revision = raisedRevision(state.revision, listed, options.bumpRevision);
     const keepsHistory = revision === state.revision;
     const compactRevision = keepsHistory ? state.compactRevision : revision;
     const { compact } = keepsHistory ? await survey(history(), compactRevision) : live;
     const { leases, warning: leaseWarning } = leasesOf(state, live.leasesInUse);
-    const content = { revision, compactRevision, leases, ...state.access };
+    const content = { revision, compactRevision, leases, ...access };
     const doubts = {
       time: timeWarning(state, chosen),
-      settings: settingsWarning(state),
+      settings: settingsWarning(state, access === state.access),
       leases: leaseWarning,
       history: chosen.fork,
     };
@@ -97,7 +107,8 @@ export async function openRestore(archive: Archive, options: RestoreOptions = {}
     const warnings = [...chosen.warnings, ...Object.values(doubts).flatMap((text) => text ?? [])];
     return {
       ...{ timeline, revision: state.revision, timeMs: state.timeMs, raisedRevision: revision, policy: state.policy },
-      ...{ keys: live.keys, leases: content.leases.length, users: content.users.length, unknown, warnings },
+      ...{ keys: live.keys, leases: content.leases.length, users: access.users.length },
+      ...{ authEnabled: access.authEnabled, unknown, warnings },
       snapshot: () => packSnapshot(content, () => compact(history())),
       close: () => spool.close(),
     };
@@ -116,6 +127,61 @@ function checkOptions(options: RestoreOptions): void {
   }
   if (options.revision !== undefined && options.timeMs !== undefined) {
     throw new BackupError('invalid', 'give a revision or a time, not both');
+  }
+  if (![undefined, 'earlier', 'newest', 'unless-revoked'].includes(options.access)) {
+    throw new BackupError('invalid', `access must be earlier, newest or unless-revoked; it is ${options.access}`);
+  }
+}
+
+async function* replayChain(
+  replay: Replay,
+  chain: readonly Backup[],
+  spool: Spool,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<readonly SnapshotChange[]> {
+  for (const backup of chain) {
+    yield* replay.read(backup, readRecords(backup.name, spool.content(backup, signal)), backup === chain.at(-1));
+  }
+}
+
+async function chooseAccess(
+  own: AuthContent,
+  readNewest: () => Promise<AuthContent | null>,
+  { access = 'earlier' }: RestoreOptions,
+): Promise<AuthContent> {
+  if (access === 'earlier') return own;
+  const newest = (await readNewest()) ?? own;
+  if (access === 'newest') return newest;
+  const revoked = revokedAccess(own, newest);
+  if (revoked.length === 0) return own;
+  const text = `the restore would bring back what the newest backup no longer has: ${revoked.join(', ')}`;
+  throw new BackupError('invalid', text, { reason: 'revoked-access' });
+}
+
+/** Null if the newest state is the one that is restored. A timeline that the caller has named has no rivals. */
+async function newestAccess(
+  archive: Archive,
+  listed: readonly ListedTimeline[],
+  chosen: ChosenChain,
+  spool: Spool,
+  { revision, timeMs, timeline, ...transfer }: RestoreOptions,
+): Promise<AuthContent | null> {
+  const candidates = listed.filter(
+    (each) => (timeline ?? each.timeline.number) === each.timeline.number || isReplacedBy(chosen, each),
+  );
+  if ((revision ?? timeMs) === undefined && (timeline === undefined || candidates.length === 1)) return null;
+  try {
+    const { chain } = await fetchChain(archive, candidates, spool, transfer);
+    const newest = new Replay({});
+    for await (const _changes of replayChain(newest, chain, spool, transfer.signal));
+    return newest.access;
+  } catch (cause) {
+    // If the successors of a named timeline compete, no further flag chooses among them.
+    const hasRivals = timeline !== undefined && (cause as BackupError).reason === 'branches';
+    if (!hasRivals && !isFaultOfObject(cause)) throw cause;
+    const { code, message } = cause as BackupError;
+    const text = `the restore might bring back revoked users, passwords or permissions, since the newest backup cannot be read: ${message}`;
+    throw new BackupError(code, text, { cause, reason: 'unknown-access' });
   }
 }
 

@@ -30,9 +30,12 @@ export function timeWarning(
   return null;
 }
 
-/** Null if users, roles and the policy are exact. */
-export function settingsWarning({ unknownSettings, access }: Replay): string | null {
+/** Null if users, roles and the policy are exact. `hasOwnAccess` is false if the users are those of another state. */
+export function settingsWarning({ unknownSettings, access }: Replay, hasOwnAccess: boolean): string | null {
   if (unknownSettings === null) return null;
   const { fromRevision, toRevision, usedRevision } = unknownSettings;
+  if (!hasOwnAccess) {
+    return `the backups do not know how the policy changed between revisions ${fromRevision} and ${toRevision}. That of revision ${usedRevision} is restored`;
+  }
   return `the backups do not know how users, roles and the policy changed between revisions ${fromRevision} and ${toRevision}. Those of revision ${usedRevision} are restored, with authentication ${access.authEnabled ? 'enabled' : 'disabled'}`;
 }

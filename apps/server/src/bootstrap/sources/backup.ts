@@ -112,7 +112,12 @@ async function openChosen(
     return null;
   }
   try {
-    return await openRestore(from, { timeline, temporaryFolder: dataDir, onProgress: progressLog(logger) });
+    return await openRestore(from, {
+      timeline,
+      access: 'unless-revoked',
+      temporaryFolder: dataDir,
+      onProgress: progressLog(logger),
+    });
   } catch (cause) {
     if (!(cause instanceof BackupError)) throw cause;
     const refuse = (advice: string) => ConfigError.forFlag('backup-restore', `${cause.message}; ${advice}`, { cause });
@@ -120,6 +125,9 @@ async function openChosen(
       throw refuse(
         `choose one with ${kind === 'used-seed' ? '"ctl backup restore --timeline"' : '--backup-restore-timeline'}`,
       );
+    }
+    if (cause.reason === 'revoked-access' || cause.reason === 'unknown-access') {
+      throw refuse(`run "ctl backup restore --timeline ${timeline}" with --access=newest or --access=earlier`);
     }
     if (cause.code !== 'not-found' || timeline !== undefined) throw cause;
     throw refuse(
