@@ -3,8 +3,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type Archive, type Owner, openStore } from '../src/index.js';
+import { compareSurvivor, type SurvivorPosition } from '../src/making/compare-survivor.js';
 import { NEXT_TIMELINE } from '../src/making/ledger.js';
-import { compareSurvivor, type SurvivorPosition } from '../src/restore/compare-survivor.js';
 import { type Cluster, newCluster } from './ledger.js';
 import { newArchive } from './member.js';
 

@@ -2,12 +2,12 @@
 
 export { listTimelines } from '../archive/archive.js';
 export { keyIdOf } from '../format/keys.js';
-export { NEXT_TIMELINE } from '../making/ledger.js';
-export { findSeedUse, isSamePlace, recordSeedUse } from '../making/seed.js';
 export {
   compareSurvivor,
   knownBackups,
   notCompared,
   type SurvivorComparison,
   type SurvivorPosition,
-} from '../restore/compare-survivor.js';
+} from '../making/compare-survivor.js';
+export { NEXT_TIMELINE } from '../making/ledger.js';
+export { findSeedUse, isSamePlace, recordSeedUse } from '../making/seed.js';

@@ -11,12 +11,12 @@ import { readKnownMembers } from '../directory/known-members.js';
 import { readStandbyInfo } from '../directory/standby-info.js';
 import { relationTo } from '../identity/compare.js';
 import { clusterIn, type OwnCluster } from '../identity/identity.js';
-import { ownIdentity } from '../member/identity/own-identity.js';
-import type { Dials, IdentityOptions } from '../member/local-machine.js';
 import type { Destination } from '../net/addresses.js';
 import { askMachine, type MemberAnswer } from '../peers/ask-machine.js';
 import { type Answer, ASK_TIMEOUT_MS, someDestinations } from '../peers/discovery.js';
 import { isUpgraded } from '../peers/first-release.js';
+import { ownIdentity } from './identity/own-identity.js';
+import type { Dials, IdentityOptions } from './local-machine.js';
 
 /** Once a member has answered, an unreachable one delays the start by no more than this. */
 const STRAGGLER_MS = 300;

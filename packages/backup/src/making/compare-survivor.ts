@@ -6,8 +6,8 @@ import { type Archive, isFaultOfObject, readProvenance, UNKNOWN_ID } from '../ar
 import { type ListedTimeline, readCatalog } from '../archive/catalog.js';
 import { BackupError } from '../backup-error.js';
 import type { Point, Timeline } from '../format/names.js';
-import type { BackupLocation } from '../making/ledger.js';
-import { isoTime } from './iso-time.js';
+import { isoTime } from '../restore/iso-time.js';
+import type { BackupLocation } from './ledger.js';
 
 /** A stopped member, after all entries of its log are applied. */
 export interface SurvivorPosition {
