@@ -139,9 +139,9 @@ function lineOf(kv: Omit<SnapshotChange, 'sub' | 'deleted'>): string {
   return [text(kv.key), text(kv.value), kv.createRevision, kv.modRevision, kv.version, kv.lease].join(' ');
 }
 
-/** The snapshot of a restore, read. */
+/** The snapshot of a restore, read. By default it has the users of the restored state. */
 export async function restored(archive: Archive, options: RestoreOptions = {}) {
-  const restore = await openRestore(archive, options);
+  const restore = await openRestore(archive, { access: 'earlier', ...options });
   const history: SnapshotChange[] = [];
   const unpacking = unpackSnapshot(restore.snapshot(), (changes) => void history.push(...changes));
   const { content, status } = await unpacking.finally(() => restore.close());

@@ -35,8 +35,7 @@ async function backupsWith(...changes: Change[]) {
   member.delete('key');
   changes.forEach(change);
   await writer.changesNow();
-  const restore = (options: RestoreOptions = {}) =>
-    restored(archive, { revision, access: 'unless-revoked', ...options });
+  const restore = (options: RestoreOptions = {}) => restored(archive, { revision, access: undefined, ...options });
   return { archive, writer, restore };
 }
 

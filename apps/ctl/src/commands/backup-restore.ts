@@ -108,7 +108,7 @@ function restoreOptions(io: Io, flags: RestoreFlags, dataDir: string): RestoreOp
   // On the volume that is to take the data: the system's temporary folder may be small, or in memory.
   let temporaryFolder = resolve(dataDir);
   while (!existsSync(temporaryFolder)) temporaryFolder = dirname(temporaryFolder);
-  const { toRevision: revision, toTime: timeMs, timeline, bumpRevision, access = 'unless-revoked' } = flags;
+  const { toRevision: revision, toTime: timeMs, timeline, bumpRevision, access } = flags;
   const onProgress = progressOf(io, 'Downloading');
   return { revision, timeMs, timeline, bumpRevision, access, temporaryFolder, onProgress, signal: io.interrupted };
 }

@@ -24,11 +24,11 @@ export interface RestoreOptions extends RestoreTarget {
    */
   readonly bumpRevision?: number | undefined;
   /**
-   * Which users, passwords and roles an earlier state gets, and whether it has authentication enabled. The last two
+   * Which users, passwords and roles an earlier state gets, and whether it has authentication enabled. The first two
    * values also read the newest backup.
-   * - `earlier` (the default): its own
+   * - `unless-revoked` (the default): its own, but it fails if they allow something that the newest backup does not
    * - `newest`: those of the newest backup
-   * - `unless-revoked`: its own, but it fails if they allow something that the newest backup does not
+   * - `earlier`: its own
    */
   readonly access?: 'earlier' | 'newest' | 'unless-revoked' | undefined;
   /** For a temporary copy of the chain, as large as that is in the store. Default: the system's. */
@@ -147,7 +147,7 @@ async function* replayChain(
 async function chooseAccess(
   own: AuthContent,
   readNewest: () => Promise<AuthContent | null>,
-  { access = 'earlier' }: RestoreOptions,
+  { access = 'unless-revoked' }: RestoreOptions,
 ): Promise<AuthContent> {
   if (access === 'earlier') return own;
   const newest = (await readNewest()) ?? own;

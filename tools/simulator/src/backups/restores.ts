@@ -56,7 +56,7 @@ function withRestore<T>(
 ): Promise<T | BackupError> {
   return withRealTimers(async () => {
     try {
-      const restore = await openRestore(archive, { ...options, temporaryFolder: SCRATCH_FOLDER });
+      const restore = await openRestore(archive, { access: 'earlier', ...options, temporaryFolder: SCRATCH_FOLDER });
       return await use(restore).finally(() => restore.close());
     } catch (error) {
       if (error instanceof BackupError) return error;

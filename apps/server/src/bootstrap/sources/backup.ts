@@ -114,7 +114,6 @@ async function openChosen(
   try {
     return await openRestore(from, {
       timeline,
-      access: 'unless-revoked',
       temporaryFolder: dataDir,
       onProgress: progressLog(logger),
     });
