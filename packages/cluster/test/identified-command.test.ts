@@ -1,4 +1,3 @@
-import { withVersion } from '@understudy/store/internal';
 import { expect, it, vi } from 'vitest';
 import { MAX_IDS, MAX_RESULT_CHARACTERS } from '../src/state/applied-ids.js';
 import { CheckpointTables } from '../src/state/checkpoint.js';
@@ -43,11 +42,15 @@ it('large results are dropped, the oldest first, and their ids stay', () => {
   expect([...'abcabc'].map(kindOf).slice(3)).toEqual(['result-dropped', 'result', 'result']);
 });
 
-it('a checkpoint keeps the comparison and the version, and one of the first format still opens', () => {
-  const tables = new CheckpointTables(null);
-  tables.comparison.begin(5, [1]);
-  tables.appVersion = 3;
-  expect([reopened(tables).comparison.index, reopened(tables).appVersion]).toEqual([5, 3]);
-  const meta = { ...tables.loadedAt, index: 9 };
-  expect(new CheckpointTables(withVersion(1, { meta, rows: [] }))).toMatchObject({ loadedAt: meta, appVersion: 0 });
+it('a checkpoint keeps the first format until it has an id or a version', () => {
+  const [plain, withId, versioned] = [
+    new CheckpointTables(null),
+    new CheckpointTables(null),
+    new CheckpointTables(null),
+  ];
+  plain.comparison.begin(5, [1]);
+  withId.ids.add('a', 1, 0);
+  versioned.appVersion = 3;
+  expect([plain, withId, versioned].map((tables) => tables.encode(tables.loadedAt)[0])).toEqual([1, 2, 2]);
+  expect([reopened(plain).comparison.index, reopened(versioned).appVersion]).toEqual([5, 3]);
 });

@@ -13,7 +13,7 @@ import { lacksCommand } from './deployed-code.js';
 import type { AppCode } from './older-code.js';
 
 const FORMAT = 2;
-/** Stored checkpoints of this format have no app version and no ids. */
+/** For a state without an app version or ids. The first replicas open only this, and must run again after a refused upgrade. */
 const FIRST_FORMAT = 1;
 /** The cluster version with which every cluster of replicas begins. */
 export const FIRST_CLUSTER_VERSION = 5;
@@ -92,7 +92,7 @@ export class CheckpointTables implements ClusterTables {
       else this.#rows.delete(base64(write.key));
     }
     const saved: Checkpoint = { meta, rows: [...this.#rows], comparison: this.comparison.save(), ...this.#saveApp() };
-    return withVersion(FORMAT, saved);
+    return withVersion(this.appVersion === 0 && this.ids.isEmpty ? FIRST_FORMAT : FORMAT, saved);
   }
 
   /** Keeps what belongs to the app, and nothing about machines or the policy. */
