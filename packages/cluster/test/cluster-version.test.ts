@@ -110,6 +110,14 @@ it('one member holds the version back, and the cluster gets the newest that all 
   expect(outcome()).toEqual([4, 'the cluster has version 4, not yet 6: n2 has maxClusterVersion: 4']);
 });
 
+it('a hold that comes too late is named', () => {
+  const { outcome } = leaderOf(6, [upgraded(), upgraded({ max: 5 }), null]);
+  expect(outcome()).toEqual([
+    6,
+    'the cluster has version 6 and cannot be downgraded, although n2 has maxClusterVersion: 5',
+  ]);
+});
+
 it('no command raises the version to 2, which stored data implies', async () => {
   const { outcome } = leaderOf(1, [upgraded(), upgraded({ max: 2 })]);
   await vi.advanceTimersByTimeAsync(2 * HOUR_MS);

@@ -96,7 +96,8 @@ const MEANINGS: Record<Code, string> = {
   'status-incomplete': "`ctl status` could not get the members' reports or the status of backups.",
   'data-set-aside':
     'A machine keeps [data that the cluster may lack](recovery.md#use-data-that-was-set-aside). The text names the folders and their size.',
-  'version-pending': 'The [cluster version](../upgrade.md) has not been raised yet.',
+  'version-pending':
+    'The [cluster version](../upgrade.md) has not been raised yet, or a member tries to hold it back too late.',
 };
 
 export function problems(): string {

@@ -47,10 +47,15 @@ export class VersionRaiser {
     this.#stopChecks();
   }
 
-  /** Explains, on the leader, why the cluster has an older version than this release. */
+  /** Explains, on the leader, why the cluster has an older version than this release, or a newer one than a member allows. */
   explain(): string[] {
-    const { version } = this.#member.state;
-    if (version >= NEWEST_CLUSTER_VERSION) return [];
+    const { version, members } = this.#member.state;
+    if (version >= NEWEST_CLUSTER_VERSION) {
+      const late = members.list().find((member) => member.protocol !== null && highestVersionOf(member) < version);
+      return late
+        ? [`the cluster has version ${version} and cannot be downgraded, although ${this.#describe(late)}`]
+        : [];
+    }
     const why = this.#waitsFor() || 'it is being raised';
     return [`the cluster has version ${version}, not yet ${NEWEST_CLUSTER_VERSION}: ${why}`];
   }
