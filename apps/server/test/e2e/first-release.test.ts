@@ -120,6 +120,15 @@ it('a new machine does not join 0.1.0, and creates no directory', async () => {
   expect(existsSync(dataDir)).toBe(false);
 });
 
+it('a new machine is not stopped by 0.1.0 of another cluster at the address of a member', async () => {
+  await standIn({ server: 'understudy/0.2.0' });
+  await serve(cluster.member('n3').peerUrl, {}, { ...report, clusterId: OTHER_CLUSTER });
+  const { process, dataDir } = await cluster.prepareMachine('newer', [`--join=${other.peerUrl}`]);
+  process.start();
+  await waitUntil('the check is over', () => existsSync(dataDir) || !process.running);
+  expect(process.output).not.toContain('0.1.0');
+});
+
 it.each<[string, StandIn]>([
   ['0.2.0', { server: 'understudy/0.2.0' }],
   ['a proxy', { server: 'nginx' }],

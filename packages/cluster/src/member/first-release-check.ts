@@ -45,24 +45,27 @@ export async function findFirstRelease(
   const found = deferred<string>();
   const answered = deferred<void>();
   const asked = new Set(peerUrls);
-  const check = async (answer: Answer): Promise<void> => {
-    if (answer.kind !== 'member' || (stored.own !== null && relationTo(stored.own, answer.report) !== 'same')) return;
-    const others = askAll(urlsOf(answer.report.members));
+  /** `expected` is the cluster that has named the address, which may belong to another by now. */
+  const check = async (answer: Answer, expected: OwnCluster | null): Promise<void> => {
+    if (answer.kind !== 'member' || (expected !== null && relationTo(expected, answer.report) !== 'same')) return;
+    const others = askAll(urlsOf(answer.report.members), clusterIn(answer.report));
     if (await runsFirstRelease(answer)) found.resolve(answer.machine?.peerUrl ?? answer.url);
     answered.resolve();
     await others;
   };
-  const askAt = async (destination: Destination): Promise<void> => {
-    await Promise.all((await askMachine(destination, dials.peer, dials.client)).map(check));
+  const askAt = async (destination: Destination, expected: OwnCluster | null): Promise<void> => {
+    const answers = await askMachine(destination, dials.peer, dials.client);
+    await Promise.all(answers.map((answer) => check(answer, expected)));
   };
-  const ask = async (url: string): Promise<void> => {
+  const ask = async (url: string, expected: OwnCluster | null): Promise<void> => {
     if (asked.has(url)) return;
     asked.add(url);
     const destinations = await someDestinations(url, dials.peer);
-    if (typeof destinations !== 'string') await Promise.all(destinations.map(askAt));
+    if (typeof destinations !== 'string') await Promise.all(destinations.map((one) => askAt(one, expected)));
   };
-  const askAll = async (urls: readonly string[]): Promise<undefined> => void (await Promise.all(urls.map(ask)));
-  const outcome = Promise.race([found.promise, askAll([...namedUrls, ...stored.urls])]);
+  const askAll = async (urls: readonly string[], expected: OwnCluster | null): Promise<undefined> =>
+    void (await Promise.all(urls.map((url) => ask(url, expected))));
+  const outcome = Promise.race([found.promise, askAll([...namedUrls, ...stored.urls], stored.own)]);
   const cutShort = answered.promise.then(() => withTimeout(outcome, STRAGGLER_MS));
   return withTimeout(Promise.race([outcome, cutShort]), ASK_TIMEOUT_MS);
 }

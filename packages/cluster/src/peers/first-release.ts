@@ -37,5 +37,5 @@ export const RUNS_FIRST_RELEASE = 'it runs 0.1.0, which cannot run beside this r
 
 /** Why a machine stops. */
 export function explainFirstRelease(peerUrl: string): string {
-  return `the member at ${peerUrl} runs 0.1.0, which cannot run beside this release. Stop all machines before you start the first one on this release, or upgrade all of them to 0.2.0 first`;
+  return `the member at ${peerUrl} runs 0.1.0, which cannot run beside this release. Stop all machines that run 0.1.0 before you start this one, or upgrade all of them to 0.2.0 first`;
 }
