@@ -4,6 +4,7 @@ import type { RaftNode } from '@understudy/raft-node';
 import type { StandbyCode } from '../channel/standby-channel.js';
 import { nameById } from '../member/member-name.js';
 import type { ClusterMember } from '../member/start-member.js';
+import { protocolOf } from '../records/cluster-version.js';
 import type { MemberRecord, ProtocolRange } from '../records/member-record.js';
 import { encodeClone } from '../state/clone-format.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
@@ -139,8 +140,10 @@ export class Versions {
       }),
       ...standbys
         .list()
-        .flatMap(({ name, standbyOnly }) =>
-          standbyOnly ? `standby ${name} runs older code, and replaces no voter until it is upgraded` : [],
+        .flatMap(({ name, standbyOnly, protocol }) =>
+          standbyOnly || protocol.max < protocolOf(this.#state.version)
+            ? `standby ${name} runs older code, and replaces no voter until it is upgraded`
+            : [],
         ),
     ];
   }

@@ -84,7 +84,7 @@ it(
     await waitUntil('the release exits', () => !downgraded.process.running);
     expect(downgraded.process.output).toContain(`has format ${NEWEST_CLUSTER_VERSION}, and this release opens up to`);
     expect(await filesIn(downgraded.directory)).toEqual(before);
-    await planSays(survivor, 'it supports protocol');
+    await planSays(survivor, 'runs older code');
     // No event marks an activation that does not happen.
     await setTimeout(3 * FAILOVER_MS);
     const listed = await call<MachineInfo[]>(survivor.port, 'GET /members');
