@@ -62,16 +62,13 @@ it('backups that wait for a migration are neither failing nor late', async () =>
   expect(metrics.match(/^understudy_backup_(failing|age_seconds) 0$/gm)).toHaveLength(2);
 });
 
-it('backups that wait for an initial member begin after the command in the status', async () => {
+it('backups do not wait for an initial member that has not started', async () => {
   const { own } = await loneServer();
   const cluster = await TestCluster.prepare({ flags: [own, '--backup-interval=200ms'] });
   onTestFinished(() => cluster.stop());
   for (const name of ['n1', 'n2']) cluster.member(name).process.start();
   const ctl = async (...words: string[]) =>
     (await capture([`--endpoints=${cluster.member('n1').clientUrl}`, ...words])).stdout;
-  await expect.poll(() => ctl('backup', 'status')).toContain(`${cluster.member('n3').peerUrl} has started`);
-  const [, id = ''] = /"ctl member remove (\w+)"/.exec(await ctl('backup', 'status')) ?? [];
-  await expect.poll(() => ctl('member', 'remove', id)).toContain('removed');
   await expect.poll(() => ctl('backup', 'status')).toContain('The last good backup');
 });
 
