@@ -21,6 +21,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--revert',
   '--salvage',
   '--skip-check',
+  '--start-over',
   '--etcd-stopped',
   '--explain',
   '--from-insecure-skip-tls-verify',

@@ -8,7 +8,18 @@ import { unknownCommand } from './suggestions.js';
 /** Subheadings of the commands, in the order in which they are shown. */
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
   ' Keys:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
-  ' Cluster:': ['init', 'status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'leave', 'cluster'],
+  ' Cluster:': [
+    'init',
+    'bootstrap',
+    'status',
+    'member',
+    'standby',
+    'endpoint',
+    'move-leader',
+    'drain',
+    'leave',
+    'cluster',
+  ],
   ' Automation:': ['policy', 'plan', 'events', 'pause', 'resume'],
   ' Users:': ['auth', 'user', 'role', 'certificate'],
   ' Maintenance:': [

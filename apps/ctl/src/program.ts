@@ -5,6 +5,7 @@ import { commandWords } from './called-command.js';
 import { addAlarmCommands } from './commands/alarm.js';
 import { addAuthCommands } from './commands/auth.js';
 import { addBackupCommands } from './commands/backup.js';
+import { addBootstrapCommand } from './commands/bootstrap.js';
 import { addCheckCommands } from './commands/check.js';
 import { addCompletionCommands } from './commands/completion.js';
 import { addDefragCommand } from './commands/defrag.js';
@@ -63,6 +64,7 @@ export function buildProgram(context: RunContext): Command {
   addLeaseCommands(program, context);
   addInitCommand(program, context);
   addServiceCommands(program, context);
+  addBootstrapCommand(program, context);
   addStatusCommand(program, context);
   addEventsCommand(program, context);
   addMemberCommands(program, context);

@@ -6,6 +6,7 @@ import { type Machine, runMachine } from '@understudy/cluster/internal/machine';
 import { formatId } from '@understudy/cluster/internal/tables';
 import { Ballast, ConfigError, DiskFullError, explainDiskFull } from '@understudy/data-dir';
 import { deferred } from '@understudy/waiting';
+import type { FirstStart } from './bootstrap/first-start.js';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
 import type { Environment } from './environment.js';
@@ -32,6 +33,7 @@ interface ServerParts {
   /** They are bound already, and are closed when the machine ends. */
   readonly ports: Ports;
   readonly replicaSet: ReplicaSet | undefined;
+  readonly firstStart: FirstStart | undefined;
   /** The host's `mode` may be called once this has resolved. */
   readonly attach: (host: AttachmentHost, config: Config) => Promise<readonly Attachment[]>;
   readonly onMode: ((mode: object) => void) | undefined;
@@ -87,6 +89,7 @@ export class Server {
         logger,
         environment,
         attachments,
+        firstStart: deps.firstStart,
         peerPort: ports.peer,
         clientPort: ports.client,
         replicaSet: this.replicaSet,

@@ -3,6 +3,7 @@
 import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
+import { openFirstStart } from './bootstrap/bootstrap-route.js';
 import { admitToClusterDir, explainWaiting, refuseOtherData } from './bootstrap/cluster-dir-checks.js';
 import type { Config } from './config/config.js';
 import { withOptionNames } from './config/option-names.js';
@@ -61,8 +62,14 @@ async function openServer(deps: ServerDeps, given: Config): Promise<RunningServe
   const { statefulSet: pod, peerTls, clusterDir } = given;
   const environment = pod ? confineToNamespace(unconfined, pod) : unconfined;
   let ports: Ports | undefined;
+  let server: Server | undefined;
   try {
-    ports = new Ports({ logger, environment, routes }, given);
+    const folder = openFirstStart(environment, given, {
+      clusterId: () => ports?.peer.clusterId,
+      whyNotServing: async () => (server ? server.readiness.whyNotServing() : 'starting'),
+    });
+    ports = new Ports({ logger, environment, routes: folder ? { ...folder.routes, ...routes } : routes }, given);
+    if (folder) ports.peer.onMembersRequest(folder.onMembersRequest);
     // Checked before a port answers, so that no other machine takes this process for a member.
     await refuseEtcdDirectory(given.dataDir, environment.disk);
     if (clusterDir) await refuseOtherData(given, environment.disk);
@@ -74,7 +81,8 @@ async function openServer(deps: ServerDeps, given: Config): Promise<RunningServe
       ...(generations ? [await Generations.attach(host, discovered, generations)] : []),
       ...(pod ? [attachPod(host, discovered, pod)] : []),
     ];
-    const server = await Server.start({ logger, environment, ports, replicaSet, attach, onMode }, config);
+    const firstStart = folder?.firstStart;
+    server = await Server.start({ logger, environment, ports, replicaSet, firstStart, attach, onMode }, config);
     if (clusterDir) explainWaiting(config, ports.peer, logger, Promise.race([server.joined, server.ended]));
     return publicFace(server, new Shutdown(server, logger));
   } catch (error) {

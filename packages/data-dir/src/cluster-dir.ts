@@ -4,6 +4,15 @@ import { lookup } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 
+export {
+  BOOTSTRAP_INTENTS,
+  BOOTSTRAP_PATH,
+  type BootstrapAnswer,
+  type BootstrapIntent,
+  type BootstrapRequest,
+  bootstrapProof,
+} from './bootstrap-request.js';
+
 export const CLUSTER_FILES = { settings: 'understudy.yaml', caCert: 'ca.crt', caKey: 'ca.key' } as const;
 
 /** The file of a data directory with the token of the folder that it was started with. */

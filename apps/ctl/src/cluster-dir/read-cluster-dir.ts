@@ -21,6 +21,7 @@ export async function readClusterDir(folder: string) {
   const pathOf = (name: string): string => setting(name) && resolve(folder, setting(name));
   const caFile = join(folder, CLUSTER_FILES.caCert);
   const passwordFile = pathOf('initial-root-password-file');
+  const readCa = (): KeyPair => reading(() => readKeyPair(caFile, join(folder, CLUSTER_FILES.caKey)));
   return {
     file,
     caFile,
@@ -38,9 +39,10 @@ export async function readClusterDir(folder: string) {
     backupKeyFile: pathOf('backup-key-file'),
     requiresCertificates: setting('trusted-ca-file') !== '',
     password: (): string => reading(() => readTextFile(passwordFile, MAX_BYTES)).replace(/\n+$/, ''),
+    caKey: (): string => readCa().key,
     /** The certificate names no host, so the peer port refuses it. */
     async clientCertificate(commonName: string, lifetimeMs: number): Promise<KeyPair> {
-      const issuer = reading(() => readKeyPair(caFile, join(folder, CLUSTER_FILES.caKey)));
+      const issuer = readCa();
       const make = await (await import('@understudy/rpc-server/internal')).certificateMaker();
       return make({ commonName, usages: ['client'], lifetimeMs, issuer });
     },

@@ -27,7 +27,7 @@ export function settingsText({ machines, certHosts, backupUrl, kubernetes }: Set
   return `# The settings of every machine. Any flag of "understudy help" can be a key, and files are relative to this folder.
 # Each machine serves clients on port 2379 and peers on 2380, both with TLS, and metrics on 2381.
 
-# These machines bootstrap the cluster, and their number is its first activeSize. Any other machine becomes a standby.
+# "ctl bootstrap" makes these machines the first voters, and their number the activeSize. Any other machine is a standby.
 # New machines and ctl find the cluster through this list, so update it when you replace machines.
 machines: ${list(machines)}
 

@@ -129,7 +129,7 @@ function nextSteps(folder: string, machines: readonly string[], kubernetes: bool
 1. Copy the folder to ${machines.join(', ')}, and to any standby.
 2. On each machine, run: sudo ctl ${flag} service install
    Without systemd:      understudy ${flag}
-3. Check the cluster:    ctl ${flag} status
+3. Once, from anywhere:  ctl ${flag} bootstrap
 
 Apps need only one of its files, ${CLUSTER_FILES.caCert}, and ${credential}`;
 }

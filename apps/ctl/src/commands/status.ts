@@ -35,24 +35,28 @@ export function addStatusCommand(program: Command, context: RunContext): void {
   command.argument('[words...]').usage('[options]');
   command.action(async (words: string[], { all = false }: { all?: boolean }) => {
     if (words.length > 0) throw badArgs('status command accepts no arguments');
-    const columns = Math.min(context.io.columns ?? PAGE_COLUMNS, PAGE_COLUMNS);
-    const isBrief = context.io.columns !== undefined && !all;
-    const layout: Layout = (sections, state) =>
-      isBrief ? terminalScreen(sections, columns, state) : screen(sections, columns);
-    let separate: readonly Problem[] = [];
-    const chooseEndpoints = async (flags: GlobalFlags): Promise<readonly string[]> => {
-      const { endpoints, problems } = await identifyClusters(flags);
-      separate = problems;
-      return endpoints;
-    };
-    try {
-      await withClient(context, command, (scope) => printStatus(scope, layout, separate), { chooseEndpoints });
-    } catch (error) {
-      // A second cluster may be the cause: it has other users, or no quorum.
-      for (const { text, remedy } of separate) lineWriter(context.io.stderr)(`Warning: ${text}. ${remedy}`);
-      throw error;
-    }
+    await showStatus(context, command, all);
   });
+}
+
+export async function showStatus(context: RunContext, command: Command, all = false): Promise<void> {
+  const columns = Math.min(context.io.columns ?? PAGE_COLUMNS, PAGE_COLUMNS);
+  const isBrief = context.io.columns !== undefined && !all;
+  const layout: Layout = (sections, state) =>
+    isBrief ? terminalScreen(sections, columns, state) : screen(sections, columns);
+  let separate: readonly Problem[] = [];
+  const chooseEndpoints = async (flags: GlobalFlags): Promise<readonly string[]> => {
+    const { endpoints, problems } = await identifyClusters(flags);
+    separate = problems;
+    return endpoints;
+  };
+  try {
+    await withClient(context, command, (scope) => printStatus(scope, layout, separate), { chooseEndpoints });
+  } catch (error) {
+    // A second cluster may be the cause: it has other users, or no quorum.
+    for (const { text, remedy } of separate) lineWriter(context.io.stderr)(`Warning: ${text}. ${remedy}`);
+    throw error;
+  }
 }
 
 /** `found` are problems that no cluster can see by itself. */

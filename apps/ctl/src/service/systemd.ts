@@ -55,7 +55,10 @@ export async function startService(installer: Installer, { isEnabled, isRunning 
   installer.run(['systemctl', 'start', '--no-block', NAME]);
   if (installer.isDryRun) return;
   await watchStart(former);
-  if (Number(readUnit()['MainPID']) > 0) return say(`The server has started. To read its log, run: ${READ_LOG}`);
+  if (Number(readUnit()['MainPID']) > 0)
+    return say(
+      `The server has started. If the cluster is new, "ctl bootstrap" creates it. To read the log, run: ${READ_LOG}`,
+    );
   say('The start is queued, and the server does not run yet. To see what it waits for, run: systemctl list-jobs');
 }
 

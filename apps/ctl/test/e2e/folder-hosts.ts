@@ -40,6 +40,7 @@ export class FolderHosts {
   /** Starts the machines as a cluster of three voters with quick failovers, and writes one key. */
   async deploy(machines = this.all): Promise<void> {
     for (const n of machines) this.start(n);
+    expect(await this.ctl(1, 'bootstrap')).toMatchObject({ code: 0 });
     await this.sees(1, 'put hello world', /OK/);
     await this.sees(1, 'policy set activeSize=3 failoverAfter=2s stabilizationTime=1s', /activeSize=3/);
     await this.sees(1, 'status', new RegExp(`3 of 3 voters(.*? (in sync|ready) ){${machines.length}}`, 's'));
@@ -68,6 +69,11 @@ export class FolderHosts {
   async wipe(...machines: number[]): Promise<void> {
     await this.kill(...machines);
     for (const n of machines) rmSync(this.pathOn(n, `n${n}.understudy`), { recursive: true });
+  }
+
+  /** The machine gets another host name, which its next server uses. */
+  async rename(n: number, name: string): Promise<void> {
+    expect(await this.run(n, 'hostname', name)).toMatchObject({ code: 0 });
   }
 
   /** Kills a voter, and waits until another machine has its vote. Resolves with the voters. */

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { lacks, ServerProcess, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
-import { describeManual, Operator, read, START_VOTERS, threeVoters, withFolder } from './manual.js';
+import { deploy, describeManual, Operator, read, START_VOTERS, threeVoters, withFolder } from './manual.js';
 
 /** Each put has a new connection, and so verifies the current certificate. A failed one ends the program. */
 const WRITER = `
@@ -80,7 +80,7 @@ describeManual('certificates', () => {
     const operator = await withFolder(4);
     await operator.run(1, 'echo cert-lifetime: 10s >> cluster/understudy.yaml');
     await operator.copyFolder();
-    await operator.follow(START_VOTERS, { on: [1, 2, 3, 4] });
+    await deploy(operator, [1, 2, 3, 4]);
     const keepsWriting = await startWriter(operator);
     const renewals = (): number => operator.server(1).output.split('renewed the peer certificate').length;
     async function threeRenewals(): Promise<void> {
@@ -102,7 +102,7 @@ describeManual('certificates', () => {
       const operator = await Operator.ofHosts(4);
       await operator.follow(read('security.md', "Store Kubernetes' data")());
       await operator.copyFolder();
-      await operator.follow(START_VOTERS, { on: [1, 2, 3, 4] });
+      await deploy(operator, [1, 2, 3, 4]);
       startOn(operator, 1, operator.home(1), [
         ...['kube-apiserver', `--etcd-servers=${[1, 2, 3, 4].map((n) => `https://10.0.0.${n}:2379`)}`],
         ...['--etcd-cafile=cluster/ca.crt', '--etcd-certfile=kube-apiserver.crt', '--etcd-keyfile=kube-apiserver.key'],

@@ -1,7 +1,7 @@
 // Runs the commands of the manual's pages on deployment, on machines with a network of their own.
 import { type Block, expectOutput, lacks, ServerProcess } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
-import { describeManual, Operator, read, START_VOTERS, threeVoters, withFolder } from './manual.js';
+import { deploy, describeManual, Operator, read, START_VOTERS, threeVoters, withFolder } from './manual.js';
 import { runProgram } from './processes.js';
 
 const AS_ROOT = 'ctl --cacert ca.crt --user root:$(cat root.password)';
@@ -39,7 +39,9 @@ describeManual('deployment', () => {
   it('sets up three voters, a standby and a user', async () => {
     const operator = await Operator.ofHosts(4);
     const next = read('machines.md');
-    for (const block of [next(), next(), next(), next(), next(), next(), next()]) await operator.follow(block);
+    await operator.follow(next());
+    await operator.follow(next(), { waits: true });
+    for (const block of [next(), next(), next(), next(), next(), next()]) await operator.follow(block);
     expect(await operator.run(4, 'ctl --endpoints 127.0.0.1:2379 get hello')).toBe('hello\nworld\n');
     await operator.follow(read('security.md', 'Add users')());
     await operator.follow(read('security.md', 'Check the permissions')(), { fails: true });
@@ -78,7 +80,7 @@ describeManual('deployment', () => {
     await operator.run(1, `${AT_ETCD} put hello world; echo '${STOP_ETCD}' > stop-etcd.sh`);
     await operator.run(1, 'echo await-migration: true >> cluster/understudy.yaml');
     await operator.copyFolder();
-    await operator.follow(START_VOTERS);
+    await deploy(operator);
     const stopEtcd = async (): Promise<void> => {
       await operator.run(1, 'until [ -e stop-etcd ]; do sleep 0.1; done');
       await etcd.stop();

@@ -2,7 +2,7 @@
 // outcomes are the old data, and a wait that says why.
 import { seededRandom, shuffled, sized, waitUntil } from '@understudy/testbed';
 import { expect, it } from 'vitest';
-import { describeManual, Operator, read, START_VOTERS, VOTER_NAMES, withFolder } from './manual.js';
+import { deploy, describeManual, Operator, read, START_VOTERS, VOTER_NAMES, withFolder } from './manual.js';
 
 /** The listed machines may all be gone. */
 const ASK_N4 = 'export UNDERSTUDYCTL_ENDPOINTS=10.0.0.4:2379\n';
@@ -22,7 +22,7 @@ async function waitsBecause(operator: Operator, n: number, reason: RegExp): Prom
 /** Three voters and standbys, with one key. */
 async function cluster(hosts: readonly number[]): Promise<Operator> {
   const operator = await withFolder(hosts.length);
-  await operator.follow(START_VOTERS, { on: hosts });
+  await deploy(operator, hosts);
   await operator.run(1, 'ctl put hello world; ctl policy set failoverAfter=3s');
   return operator;
 }
@@ -56,7 +56,7 @@ describeManual('hosts that boot', () => {
     const init = read('machines.md', 'Make the cluster folder')().commands;
     await onAll(() => names);
     await operator.follow(byName ? init.replace(/10\.0\.0\.(\d)/g, 'db$1.example') : init);
-    await operator.follow(START_VOTERS, { on: hosts });
+    await deploy(operator, hosts);
     await operator.run(1, 'ctl put hello world');
     await operator.sees(1, /Healthy.*n4 +standby +ready/s);
     const members = await operator.run(1, 'ctl member list');
@@ -87,7 +87,7 @@ describeManual('hosts that boot', () => {
     const operator = await cluster([1, 2, 3, 4, 5, 6]);
     for (const n of [1, 2, 3]) await lose(operator, n);
     await reinstall(operator, [1, 2, 3]);
-    for (const n of [1, 2, 3]) await waitsBecause(operator, n, /10\.0\.0\.[456].*calls as a member.*machines/);
+    for (const n of [1, 2, 3]) await waitsBecause(operator, n, /10\.0\.0\.[456].*has called as a member.*machines/);
 
     const status = await operator.run(4, 'ctl status --all');
     const [line] = /machines: \[.*?\]/s.exec(status.replace(/\s+/g, ' ')) ?? expect.fail(status);

@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import {
   blocksOf,
+  deploy,
   describeManual,
   Operator,
   read,
@@ -265,7 +266,7 @@ describeManual('upgrades and recovery', () => {
 
   it('restores a backup onto new addresses, once the folder lists them', async () => {
     const operator = await withFolder(6, { backups: true });
-    await operator.follow(START_VOTERS);
+    await deploy(operator);
     await operator.run(1, 'ctl put hello world');
     await operator.sees(1, /has uploaded/, 'ctl backup now');
     await Promise.all(VOTERS.map((n) => operator.server(n).end('SIGKILL')));

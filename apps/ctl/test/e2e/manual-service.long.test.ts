@@ -13,6 +13,7 @@ const UNIT = '/etc/systemd/system/understudy.service';
 const PID = 'systemctl show -P MainPID understudy';
 /** Any write changes this. */
 const FINGERPRINT = `sudo find /etc /var/backups /var/lib -path '*/lib/understudy/*' -prune -o -path '*/understudy/prod/*' -prune -o -type f -printf '%p %C@\\n' | sort`;
+const BOOTSTRAP = 'ctl bootstrap';
 const NO_RESTART =
   'The server keeps running. To apply a new release or changed settings, run on one machine at a time: sudo systemctl restart understudy\n';
 
@@ -23,7 +24,14 @@ async function loneHost(initFlags = ''): Promise<Operator> {
   return operator;
 }
 
-const install = (operator: Operator, command = INSTALL): Promise<string> => operator.follow(command, { on: [1] });
+/** Like a playbook, it asks for the first start after each installation. */
+async function install(operator: Operator, command = INSTALL): Promise<string> {
+  const printed = await operator.follow(command, { on: [1], waits: true });
+  if (command.includes('--no-start')) return printed;
+  await operator.run(1, BOOTSTRAP);
+  await operator.isReady(1);
+  return printed;
+}
 
 /** Returns the message. */
 async function refusal(operator: Operator, command = INSTALL): Promise<string> {
@@ -90,7 +98,7 @@ describeManual('the systemd service', () => {
   it('refuses while a server runs by hand, and while its data is elsewhere, and keeps that data', async () => {
     const operator = await loneHost();
     await operator.run(1, 'sudo systemd-run --unit by-hand --uid admin --same-dir understudy --cluster-dir cluster');
-    await operator.sees(1, /OK/, 'ctl put hello world');
+    await operator.run(1, `${BOOTSTRAP}; ctl put hello world`);
     expect(await refusal(operator)).toContain('already listens on port 2380');
     await operator.run(1, 'sudo systemctl stop by-hand');
     expect(await refusal(operator, `cd /; sudo ctl --cluster-dir ~/cluster service install`)).toContain(
@@ -139,7 +147,7 @@ describeManual('the systemd service', () => {
     const failed = await operator.attempt(1, INSTALL.replace(' cluster', ' moved'));
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/has exited.*10\.0\.9\.9/) });
     expect(await operator.run(1, 'sudo journalctl --unit understudy --priority err')).toContain('10.0.9.9');
-    await operator.run(1, INSTALL);
+    await install(operator);
     await operator.sees(1, /OK/, 'ctl put hello world');
   });
 
@@ -304,7 +312,8 @@ describeManual('the systemd service', () => {
         chown -R understudy /etc/understudy/cluster "/srv/our data"
         printf "; a note\\nUNDERSTUDY_ZONE = \\"z\\"\\n" >> ${ENVIRONMENT}
         printf "[Service]\\nReadWritePaths=/srv\\nEnvironment=\\"UNDERSTUDY_DATA_DIR=/srv/our data\\"\\n" > ${UNIT}.d/override.conf
-        systemctl enable --now understudy'
+        systemctl enable --now --no-block understudy'
+      ${BOOTSTRAP}
       ctl put hello world
       echo MemoryMax=2G | sudo sed -i '/^.Service/r /dev/stdin' ${UNIT}`,
     );

@@ -94,10 +94,17 @@ export async function withFolder(machines: number, { backups = false } = {}): Pr
   return operator;
 }
 
+/** Starts the services of a new cluster, creates it, and waits until all of them are ready. */
+export async function deploy(operator: Operator, hosts: readonly number[] = [1, 2, 3]): Promise<void> {
+  await operator.follow(START_VOTERS, { on: hosts, waits: true });
+  await operator.follow(firstCommands('machines.md', 'Create the cluster'));
+  await Promise.all(hosts.map((n) => operator.isReady(n)));
+}
+
 /** Three voters with one key, and further machines that run nothing yet. */
 export async function threeVoters(machines = 3, start = START_VOTERS): Promise<Operator> {
   const operator = await (start === START_VOTERS ? withFolder(machines) : Operator.of(machines));
-  await operator.follow(start);
+  await (start === START_VOTERS ? deploy(operator) : operator.follow(start));
   await operator.run(1, 'ctl put hello world');
   return operator;
 }

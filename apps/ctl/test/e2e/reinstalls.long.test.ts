@@ -22,12 +22,15 @@ const BY_NAME = FIRST.map((n) => `n${n}`);
 
 const BOOTSTRAPS = /bootstrapping a new cluster/;
 const READY = /ready to serve client requests/;
-const CALLED = /n\d at https:\S+ calls as a member of cluster \w{16}.*correct \S+machines.*stop that cluster/;
+const CALLED = /n\d at https:\S+ has called as a member of cluster \w{16}.*correct \S+machines.*--start-over/;
 const WAITS =
-  /calls as a member|they never had one|no member of a cluster answers|waiting for (a )?cluster|this standby waits/;
-/** The manual promises a bootstrap about 4 s after the last machine has started, and 15 s after the last call. */
-const FIRST_START_MS = 4000;
-const AFTER_CALLS_MS = 15_000;
+  /has called as a member|remembers cluster|this machine is empty|no member of a cluster answers|waiting for (a )?cluster|this standby waits/;
+/** Longer than any machine listens for calls, and than a request of `ctl bootstrap` lasts. */
+const FIRST_START_MS = 6000;
+const OUTAGE_MS = 20_000;
+
+const MISHAPS = ['lost disk', 'new name', 'outage', 'nothing'] as const;
+type Mishap = (typeof MISHAPS)[number];
 
 const lineIn = (output: string): string => /machines: \[.*\]/.exec(output)?.[0] ?? expect.fail(output);
 
@@ -54,7 +57,7 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
       hosts.start(n);
       await hosts.logs(n, CALLED);
     }
-    await hosts.sees(1, 'status', /calls as a member of cluster/);
+    await hosts.sees(1, 'status', /has called as a member of cluster/);
     const line = lineIn(await hosts.sees(4, 'status', /names no majority/));
     expect(line).toBe('machines: ["10.0.0.4", "10.0.0.5", "10.0.0.6"]');
 
@@ -64,10 +67,10 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
     for (const n of FIRST) hosts.server(n).signal('SIGSTOP');
     await hosts.kill(leader, other);
     const loggedBefore = hosts.server(survivor).output.length;
-    await setTimeout(AFTER_CALLS_MS);
+    await setTimeout(OUTAGE_MS);
     for (const n of FIRST) hosts.server(n).signal('SIGCONT');
     await hosts.sees(survivor, 'status', /NO QUORUM/);
-    await expectNoBootstrap(hosts, FIRST, AFTER_CALLS_MS);
+    await expectNoBootstrap(hosts, FIRST, OUTAGE_MS);
     expect(hosts.server(survivor).output.slice(loggedBefore).split('\n').length).toBeLessThan(30);
     for (const n of FIRST) expect(hosts.server(n).output.match(new RegExp(CALLED, 'g'))).toHaveLength(1);
 
@@ -77,7 +80,7 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
     await hosts.sees(1, 'status', /^(?!.*no majority).*Healthy/s);
   });
 
-  it('notes the list at a drain, lets a new cluster start once it is stopped, and then reports both', async () => {
+  it('notes the list at a drain, starts a new cluster only on purpose, and then reports both', async () => {
     const hosts = await FolderHosts.create(6, BY_ADDRESS);
     await hosts.deploy();
     const notes = [];
@@ -96,6 +99,10 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
     for (const n of FIRST) hosts.start(n);
     for (const n of FIRST) await hosts.logs(n, CALLED);
     await hosts.kill(...LATER);
+    await expectNoBootstrap(hosts, FIRST, OUTAGE_MS);
+    const refused = await hosts.ctl(1, 'bootstrap');
+    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('has called') });
+    expect(await hosts.ctl(1, /bootstrap --\S+/.exec(refused.stderr)?.[0] ?? '')).toMatchObject({ code: 0 });
     await hosts.sees(1, 'put new cluster', /OK/);
 
     hosts.writeList(`machines: [${BY_ADDRESS}]`, LATER);
@@ -152,6 +159,7 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
   it('refuses to start beside data that was moved too deep, and starts after the remedy', async () => {
     const hosts = await FolderHosts.create(1, ['10.0.0.1']);
     hosts.start(1);
+    await hosts.ctl(1, 'bootstrap');
     await hosts.sees(1, 'put hello world', /OK/);
     await hosts.kill(1);
     mkdirSync(hosts.pathOn(1, 'state', 'lost+found'), { recursive: true });
@@ -224,7 +232,7 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
     if (printed.includes('machines: [')) hosts.writeList(lineIn(printed));
     if (!hasQuorum) hosts.start(survivor);
     await hosts.expectOldData([survivor]);
-    // Only the listed machines that were called read the list again.
+    // Only the listed machines that wait read the list again.
     for (const n of reinstalled.filter((one) => ![READY, CALLED].some((it) => it.test(hosts.server(one).output)))) {
       await hosts.kill(n);
       hosts.start(n);
@@ -232,4 +240,39 @@ describe.skipIf(lacksMachines)('a cluster whose folder is outdated', { timeout: 
     await hosts.expectOldData(reinstalled);
     for (const n of reinstalled) expect(hosts.server(n).output, `n${n}`).not.toMatch(BOOTSTRAPS);
   });
+
+  const mishaps = Array.from({ length: sized({ smallest: 3, full: 16 }) }, (_, round) =>
+    // The first rounds strike all voters.
+    [...FIRST, 4].map((n) => MISHAPS[round < 2 && n < 4 ? round : Math.floor(MISHAPS.length * random())] as Mishap),
+  );
+
+  it.for(mishaps.map((fates) => ({ fates })))(
+    'serves the old data or says why not, after $fates',
+    async ({ fates }) => {
+      const hosts = await FolderHosts.create(4, BY_ADDRESS);
+      const struck = (...kinds: Mishap[]): number[] => hosts.all.filter((n) => kinds.includes(fates[n - 1] as Mishap));
+      await hosts.deploy();
+      await hosts.sees(1, 'pause', /./);
+      await hosts.kill(...struck('new name', 'outage'));
+      await hosts.wipe(...struck('lost disk'));
+      for (const n of struck('new name')) await hosts.rename(n, `n${n}.example.internal`);
+      for (const n of struck('new name', 'lost disk')) hosts.start(n);
+      for (const n of struck('new name')) {
+        expect(await hosts.server(n).exited()).toMatchObject({ code: 1 });
+        expect(hosts.server(n).output).toContain(`--data-dir ${hosts.pathOn(n, `n${n}.understudy`)}`);
+      }
+      for (const n of struck('lost disk')) await hosts.logs(n, new RegExp(`${READY.source}|${WAITS.source}`));
+      await expectNoBootstrap(hosts, struck('lost disk'), OUTAGE_MS);
+
+      for (const n of struck('outage')) hosts.start(n);
+      for (const n of struck('new name')) hosts.start(n, ['--cluster-dir=cluster', `--data-dir=n${n}.understudy`]);
+      // If nothing is left of the cluster, a playbook cannot be told from a first day.
+      if (struck('lost disk').length === hosts.all.length) return;
+      const hasQuorum = struck('lost disk').filter((n) => FIRST.includes(n)).length < 2;
+      if (hasQuorum) await hosts.expectOldData(hosts.all);
+      else await hosts.logs(4, WAITS);
+      expect(await hosts.ctl(1, 'bootstrap')).toMatchObject({ code: hasQuorum ? 0 : 1 });
+      for (const n of struck('lost disk')) expect(hosts.server(n).output, `n${n}`).not.toMatch(BOOTSTRAPS);
+    },
+  );
 });

@@ -1,9 +1,12 @@
 /** Finds the usual mistakes with `--cluster-dir` before a start changes anything, and explains a start that waits. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   dataDirectoryOf,
+  isUnused,
   makeDirectory,
+  namesIn,
+  readAddresses,
   readKnownMembers,
   readStandbyInfo,
 } from '@understudy/cluster/internal/directory';
@@ -19,6 +22,7 @@ import type { Logger } from '../telemetry/logger.js';
 import { otherUrls } from './sources/flags.js';
 
 const NAME_HEADER = 'understudy-name';
+const DEFAULT_SUFFIX = '.understudy';
 const ASK_TIMEOUT_MS = 2000;
 const EXPLAIN_EVERY_MS = 5000;
 const OTHER_CA = /^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED/;
@@ -60,6 +64,7 @@ export async function admitToClusterDir(config: Config, port: PeerPort, disk: Di
   const { dataDir, name } = config;
   port.onMembersRequest(() => ({ [NAME_HEADER]: encodeURIComponent(name) }));
   if (await hasJoined(dataDir, disk)) return;
+  if (config.clusterDir?.hasDefaultDataDir) await refuseFormerDirectory(config, port, disk);
   const listed = await ask(otherUrls(config), port);
   const foreign = listed.filter(({ kind }) => kind === 'other-ca');
   // If only a minority differs, the mistake may be theirs.
@@ -85,6 +90,33 @@ export async function admitToClusterDir(config: Config, port: PeerPort, disk: Di
   }
   await makeDirectory(dataDir, dataDir, disk);
   await writeDurably(dataDir, TOKEN_FILE, config.clusterToken, disk);
+}
+
+/**
+ * The default data directory contains the machine's name, so a new name hides the data. Several servers may share a working
+ * directory, though: the directory of one that answers at its own address is not this machine's. Throws ConfigError.
+ */
+async function refuseFormerDirectory(config: Config, port: PeerPort, disk: Disk): Promise<void> {
+  const { dataDir, clusterToken, advertisePeerUrls } = config;
+  if (!(await isUnused(dataDir, disk))) return;
+  for (const name of await namesIn(dirname(dataDir), disk)) {
+    const other = join(dirname(dataDir), name);
+    if (!name.endsWith(DEFAULT_SUFFIX)) continue;
+    // An entry may be a file, or belong to another user.
+    const token = await readText(join(other, TOKEN_FILE), disk).catch(() => undefined);
+    if (token !== clusterToken || (await isUnused(other, disk))) continue;
+    const { present } = await readAddresses(other, disk);
+    const answers = await ask(
+      present.filter((url) => !advertisePeerUrls.includes(url)),
+      port,
+    );
+    const owner = encodeURIComponent(name.slice(0, -DEFAULT_SUFFIX.length));
+    if (answers.some((one) => one.kind === 'answered' && one.name === owner)) continue;
+    throw ConfigError.forFlag(
+      'data-dir',
+      `this machine would start empty in ${dataDir}, but ${other} has run from the same folder under another name. To keep that data, give --data-dir ${other}. If it belongs to another machine, give --data-dir ${dataDir}`,
+    );
+  }
 }
 
 /** Until `done` resolves, logs each reason in the folder for which the machine finds no cluster. */
@@ -117,7 +149,7 @@ function whyWaiting({ clusterDir, initialCluster, advertisePeerUrls }: Config, a
     return `the connections to ${hostsOf(closed)} are closed without an answer. Check that the machines' clocks agree. If the CA has been replaced, copy the current folder to this machine`;
   }
   const place = initialCluster.length > 0 ? '' : `, and this machine (${advertisePeerUrls.map(hostOf)}) is not listed`;
-  return `no member of a cluster answers at ${hostsOf(answers)}${place}. Start all listed machines. If they have been replaced or have other addresses, correct "machines" in ${clusterDir?.file}, and restart this one`;
+  return `no member of a cluster answers at ${hostsOf(answers)}${place}. Start all listed machines; a new cluster then needs "ctl bootstrap". If they have been replaced or have other addresses, correct "machines" in ${clusterDir?.file}, and restart this one`;
 }
 
 function describeOtherCa(answers: readonly Answer[]): string {

@@ -1,4 +1,4 @@
-/** Runs `decide` at a start: probes as often as it asks for. */
+/** Runs `decide` for an empty directory: at its start, and while it waits to bootstrap. */
 import { setTimeout } from 'node:timers/promises';
 import type { Decision, DiskState } from '@understudy/cluster/internal/bootstrap';
 import type { Dial } from '@understudy/cluster/internal/peers';
@@ -13,7 +13,7 @@ import { markWiped, WipedError } from './wiped-mark.js';
 
 const RETRY_MS = 1000;
 
-export interface StartDeps extends Pick<ProbeDeps, 'guard'> {
+export interface StartDeps extends Pick<ProbeDeps, 'firstStart' | 'statefulSet'> {
   readonly disk: Disk;
   readonly dial: Dial;
   readonly logger: Logger;
@@ -27,13 +27,23 @@ export interface RetryDeps {
 
 /** For a directory without a log. Throws the errors of the disk. */
 export async function decideStart(
-  { disk, dial, logger, guard }: StartDeps,
+  { disk, dial, logger, firstStart }: StartDeps,
   config: Config,
   state: DiskState,
 ): Promise<Decision> {
   const retry: RetryDeps = { onWait: (text) => logger.info(text), pause: () => setTimeout(RETRY_MS) };
-  const probe = createProbe({ dial, statefulSet: null, guard }, state, config);
-  const decision = await askUntilDecided(retry, probe, state, config);
+  const probe = createProbe({ dial, statefulSet: null, firstStart }, state, config);
+  return markIfWiped(await askUntilDecided(retry, probe, state, config), config, disk);
+}
+
+/** For a machine that waits to bootstrap. The returned function probes once, and throws the errors of the disk. */
+export function waitingDecider(deps: StartDeps, config: Config, state: DiskState): () => Promise<Decision> {
+  const options = withNonce(config);
+  const probe = createProbe(deps, state, options);
+  return async () => markIfWiped(decide(state, await probe(), options), config, deps.disk);
+}
+
+async function markIfWiped(decision: Decision, config: Config, disk: Disk): Promise<Decision> {
   if (decision.kind === 'refuse' && decision.error instanceof WipedError)
     await markWiped(config.dataDir, decision.error.seat, disk);
   return decision;

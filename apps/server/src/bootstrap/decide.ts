@@ -41,7 +41,7 @@ function decideByMethod(disk: DiskWithoutLog, answers: Answers | null, options: 
   const registration = standby?.registration ?? '';
   if (method.kind === 'list') {
     if (answers === null) return ASK;
-    return decideByList(registration, answers, bootstrapOptions(options));
+    return withConsent(decideByList(registration, answers, bootstrapOptions(options)), answers);
   }
 
   if (answers === null) return waitFor('the other machines have not been asked yet');
@@ -53,6 +53,12 @@ function decideByMethod(disk: DiskWithoutLog, answers: Answers | null, options: 
   const reports = options.embedded ? ofOneCluster(answers.reports, registration) : answers.reports;
   const existing = followCluster(registration, { ...answers, reports }, bootstrapOptions(options));
   return existing ?? bootstrapByDns(registration, answers.machines, options);
+}
+
+function withConsent(decision: Decision, { consent }: Answers): Decision {
+  if (decision.kind !== 'bootstrap' || !decision.isFounding || consent === undefined) return decision;
+  if (consent === 'start-empty') return { ...decision, startsEmpty: true };
+  return { ...decision, restoreReason: 'all listed machines are empty, so the cluster is restored from its backups' };
 }
 
 /** Two clusters are no error here, since one will yield. Prefers one that waits for this machine, then one that works. */

@@ -7,6 +7,8 @@ import type { RecordReading } from '../kubernetes/cluster-record.js';
 import type { Reading } from '../kubernetes/stateful-set.js';
 
 export interface Answers extends ProbeResult {
+  /** What a machine with a cluster folder agrees to, unless it has an `objection`. */
+  readonly consent?: 'start-empty' | 'restore';
   /** What Kubernetes' API says about the StatefulSet. Only pod 0 asks, and only if no pod knows a cluster. */
   readonly scale?: Reading;
   /** What it says about the cluster record. Each empty pod asks. */

@@ -1,18 +1,12 @@
 /**
- * The calls by which a running cluster keeps the machines of its folder from bootstrapping a second one: what a call says,
- * and how long an empty machine waits for the next. A call never supplies a cluster, since a test copy makes the same
- * calls. Pure.
+ * The calls by which the machines of a cluster tell the empty machines of their folder that it exists. A call never
+ * supplies a cluster to join, since a test copy makes the same calls.
  */
 import type { IncomingHttpHeaders } from 'node:http';
+import { Agent } from 'node:https';
+import { type Dial, destinationsOf, survey } from '@understudy/cluster/internal/peers';
 
-/** Each member calls at this interval. */
 export const CALL_INTERVAL_MS = 1000;
-/** An empty machine listens so long for a first call. It delays every bootstrap. */
-export const FIRST_CALL_MS = 3500;
-/** It waits so long for a further call, which covers a restart of the callers. */
-export const NEXT_CALL_MS = 15_000;
-/** A longer gap between two probes may be a pause of the process, in which it heard nothing. */
-const MAX_STEP_MS = 1000;
 
 const HEADER = 'understudy-listed-by';
 const MAX_FIELD_CHARACTERS = 300;
@@ -21,38 +15,53 @@ export interface Caller {
   readonly name: string;
   readonly peerUrl: string;
   readonly clusterId: string;
+  /** A standby has no data, and calls only while it finds no leader. */
+  readonly isStandby: boolean;
 }
 
-export function callHeaders({ name, peerUrl, clusterId }: Caller): Record<string, string> {
-  return { [HEADER]: String(new URLSearchParams({ name, url: peerUrl, cluster: clusterId })) };
+export function encodeCaller({ name, peerUrl, clusterId, isStandby }: Caller): string {
+  return String(new URLSearchParams({ name, url: peerUrl, cluster: clusterId, ...(isStandby && { role: 'standby' }) }));
+}
+
+export function decodeCaller(text: string): Caller {
+  const fields = new URLSearchParams(text);
+  const field = (name: string): string =>
+    (fields.get(name) ?? '').slice(0, MAX_FIELD_CHARACTERS).replace(/\p{C}/gu, '?');
+  return {
+    name: field('name'),
+    peerUrl: field('url'),
+    clusterId: field('cluster'),
+    isStandby: field('role') === 'standby',
+  };
 }
 
 /** Null for a request that is no such call. */
 export function callerIn({ [HEADER]: header }: IncomingHttpHeaders): Caller | null {
-  if (typeof header !== 'string') return null;
-  const fields = new URLSearchParams(header);
-  const field = (name: string): string =>
-    (fields.get(name) ?? '').slice(0, MAX_FIELD_CHARACTERS).replace(/\p{C}/gu, '?');
-  return { name: field('name'), peerUrl: field('url'), clusterId: field('cluster') };
+  return typeof header === 'string' ? decodeCaller(header) : null;
 }
 
-/** Measures for how long an empty machine has listened without a call. */
-export class CallListener {
-  /** The latest one; null if nobody has called. */
-  caller: Caller | null = null;
-  #quietMs = 0;
-  #countedAtMs: number | null = null;
+/** Keeps one connection to each machine that it calls, since a TLS handshake costs far more than a call. */
+export class ListCalls {
+  /** By addresses: a name that has moved gets another agent, and so a new connection. */
+  readonly #agents = new Map<string, Agent>();
 
-  hear(caller: Caller, nowMs: number): void {
-    this.caller = caller;
-    this.#quietMs = 0;
-    this.#countedAtMs = nowMs;
+  /** Resolves with the peer URL of the machine that has answered, if one has. Never rejects. */
+  async call(url: string, caller: Caller, dial: Dial): Promise<string | undefined> {
+    const found = await destinationsOf(url, dial).catch(() => null);
+    if (found === null) return undefined;
+    const addresses = found
+      .map(({ address }) => address?.address)
+      .sort()
+      .join();
+    const agent = this.#agents.get(addresses) ?? new Agent({ keepAlive: true, maxCachedSessions: 0 });
+    this.#agents.set(addresses, agent);
+    const [answer] = await survey([url], { ...dial, headers: { [HEADER]: encodeCaller(caller) }, agent });
+    return answer?.machine?.peerUrl;
   }
 
-  /** To be called after each probe. */
-  hasWaitedEnough(nowMs: number): boolean {
-    this.#quietMs += Math.min(nowMs - (this.#countedAtMs ?? nowMs), MAX_STEP_MS);
-    this.#countedAtMs = nowMs;
-    return this.#quietMs >= (this.caller === null ? FIRST_CALL_MS : NEXT_CALL_MS);
+  /** Closes the connections. A later call opens a new one. */
+  stop(): void {
+    for (const agent of this.#agents.values()) agent.destroy();
+    this.#agents.clear();
   }
 }

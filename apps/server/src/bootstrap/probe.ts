@@ -5,7 +5,7 @@ import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import type { Answers } from './decision.js';
-import type { ListGuard } from './list-guard.js';
+import type { FirstStart } from './first-start.js';
 import { DnsSource, dnsSourceDeps } from './sources/dns.js';
 import { methodOf, otherUrls } from './sources/flags.js';
 import { askPods } from './sources/stateful-set.js';
@@ -15,10 +15,10 @@ export interface ProbeDeps {
   /** The pod's StatefulSet. Without it, pod 0 does not learn the scale, and so cannot bootstrap. */
   readonly statefulSet: StatefulSet | null;
   /** Only a machine with a cluster folder has one. */
-  readonly guard?: ListGuard | undefined;
+  readonly firstStart?: FirstStart | undefined;
 }
 
-/** Asks the other machines once. Rejects only as `ListGuard.probe` does. */
+/** Asks the other machines once. Rejects only as `FirstStart.probe` does. */
 export type Probe = () => Promise<Answers>;
 
 export function createProbe(deps: ProbeDeps, disk: DiskState, config: Config): Probe {
@@ -29,7 +29,7 @@ export function createProbe(deps: ProbeDeps, disk: DiskState, config: Config): P
       return () => probeMachines(otherUrls(config), dial);
     case 'list': {
       const askList: Probe = async () => answersOf(await survey(otherUrls(config), dial));
-      return () => deps.guard?.probe(askList, (urls) => probeMachines(urls, dial)) ?? askList();
+      return () => deps.firstStart?.probe(askList, (urls) => probeMachines(urls, dial)) ?? askList();
     }
     case 'dns': {
       const source = new DnsSource(dnsSourceDeps(dial), config);

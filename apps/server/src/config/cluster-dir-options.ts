@@ -25,6 +25,10 @@ export interface ClusterDirConfig {
   /** What the certificate is for, besides the hosts in this machine's URLs. */
   readonly hosts: readonly string[];
   readonly lifetimeMs: number;
+  /** `--bootstrap-expect` or `--discovery-srv` is given, and takes the place of `ctl bootstrap`. */
+  readonly isBootstrapAsked: boolean;
+  /** No flag names the data directory, so it changes with the machine's name. */
+  readonly hasDefaultDataDir: boolean;
 }
 
 /** Only machines' certificates have this name, so the peer port accepts no client's. */
@@ -70,7 +74,12 @@ export function clusterDirOptions(
   const file = resolve(folder, CLUSTER_FILES.settings);
   const secretFiles = [caKeyFile, given.initialRootPasswordFile ?? [], given.backupKeyFile ?? []].flat();
   const lifetimeMs = withDefaults(given).certLifetimeMs;
-  return { options, clusterDir: { file, caFile, caKeyFile, secretFiles, hosts, lifetimeMs } };
+  const isBootstrapAsked = given.bootstrapExpect !== undefined || given.discoverySrv !== undefined;
+  const hasDefaultDataDir = given.dataDir === undefined;
+  return {
+    options,
+    clusterDir: { file, caFile, caKeyFile, secretFiles, hosts, lifetimeMs, isBootstrapAsked, hasDefaultDataDir },
+  };
 }
 
 /** The peer URLs of `machines`. Throws ConfigError. */

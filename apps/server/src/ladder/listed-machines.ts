@@ -1,15 +1,13 @@
 /**
  * A member's side of the folder's list `machines`. It calls the listed addresses that it has no connection to, so that
- * reinstalled machines there bootstrap no second cluster. Every member calls, so the calls outlast an election, a lost
+ * reinstalled machines there know of its cluster. Every member calls, so the calls outlast an election, a lost
  * quorum, and a leader with another list or release. The answers change nothing but the status, and nothing is logged.
  */
-import { Agent } from 'node:https';
 import type { Registrar } from '@understudy/cluster/internal/ladder';
-import { destinationsOf, survey } from '@understudy/cluster/internal/peers';
 import { formatId } from '@understudy/cluster/internal/tables';
 import type { ClusterView, Problem } from '@understudy/membership';
 import { machineListProblems } from '@understudy/membership/internal';
-import { CALL_INTERVAL_MS, callHeaders } from '../bootstrap/list-calls.js';
+import { CALL_INTERVAL_MS, ListCalls } from '../bootstrap/list-calls.js';
 import { MachineList, peerUrlAt } from '../bootstrap/machine-list.js';
 import type { FeatureContext } from '../dispatch/feature.js';
 import type { Ports } from './inspection/answers.js';
@@ -27,34 +25,19 @@ export function callListedMachines(deps: Deps, registrar: Registrar): ListedMach
   const { clusterDir, name, join, advertisePeerUrls } = member.config;
   if (clusterDir === undefined) return undefined;
   const list = new MachineList(clusterDir.file);
-  const headers = callHeaders({ name, peerUrl: advertisePeerUrls[0] ?? '', clusterId: formatId(member.clusterId) });
+  const caller = { name, peerUrl: advertisePeerUrls[0] ?? '', clusterId: formatId(member.clusterId), isStandby: false };
   /** It only grows, since other copies of the folder may still have an earlier list. */
   const listedUrls = new Set(join);
   /** The peer URL of the machine that has last answered at a listed one. They differ if only one has a name. */
   const answeredBy = new Map<string, string>();
 
-  /** A TLS handshake costs far more than a call. A name that has moved gets another agent, and so a new connection. */
-  const agents = new Map<string, Agent>();
+  const calls = tasks.add(new ListCalls());
 
   async function call(url: string): Promise<void> {
-    const { dial } = peerPort;
-    const found = await destinationsOf(url, dial).catch(() => null);
-    if (found === null) return;
-    const addresses = found
-      .map(({ address }) => address?.address)
-      .sort()
-      .join();
-    const agent = agents.get(addresses) ?? new Agent({ keepAlive: true, maxCachedSessions: 0 });
-    agents.set(addresses, agent);
-    const [answer] = await survey([url], { ...dial, headers, agent });
-    if (answer?.machine !== undefined) answeredBy.set(url, answer.machine.peerUrl);
+    const peerUrl = await calls.call(url, caller, peerPort.dial);
+    if (peerUrl !== undefined) answeredBy.set(url, peerUrl);
   }
 
-  tasks.add({
-    stop() {
-      for (const agent of agents.values()) agent.destroy();
-    },
-  });
   tasks.every(CALL_INTERVAL_MS, () => {
     void list.refresh();
     for (const url of list.urls) listedUrls.add(url);

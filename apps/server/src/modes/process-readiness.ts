@@ -28,8 +28,7 @@ export class ProcessReadiness {
     this.#attachments = attachments;
     this.gate = new RolloutGate({
       electionTimeoutMs: view.config.electionTimeoutMs,
-      whyNotServing: () =>
-        this.#askMode((mode) => (mode.kind === 'peer' ? mode.whyNotServing() : mode.probes.notReady())),
+      whyNotServing: () => this.whyNotServing(),
       cluster: () => ports.client.cluster,
       memberId: () => view.mode?.memberId ?? 0,
       registration: () => (view.mode?.kind === 'standby' ? view.mode.loop.registration : null),
@@ -50,6 +49,11 @@ export class ProcessReadiness {
       () => this.#askMode(({ probes }) => firstReason(Object.values(probes.readyChecks ?? {}))),
       () => this.gate.whyClosed(),
     ]);
+  }
+
+  /** Null if the present mode serves clients, whatever the other machines do. Never rejects. */
+  whyNotServing(): Promise<string | null> {
+    return this.#askMode((mode) => (mode.kind === 'peer' ? mode.whyNotServing() : mode.probes.notReady()));
   }
 
   async #askMode(ask: (mode: ClusterMode) => Promise<string | null>): Promise<string | null> {

@@ -2,10 +2,8 @@
 
 import type { MachineHost } from '@understudy/cluster/internal/machine';
 import { MachineSecurity } from '@understudy/protocol';
-import { decide } from '../bootstrap/decide.js';
-import { decideStart, withNonce } from '../bootstrap/decide-start.js';
-import { guardList } from '../bootstrap/list-guard.js';
-import { createProbe } from '../bootstrap/probe.js';
+import { decideStart, waitingDecider } from '../bootstrap/decide-start.js';
+import type { FirstStart } from '../bootstrap/first-start.js';
 import { adviceFor } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 import { identityOptions } from '../member/identity-options.js';
@@ -28,16 +26,17 @@ type ServerHost = MachineHost<PeerMode, StandbyMode>;
 
 interface HostDeps extends ModeDeps, Pick<ServerHost, 'onBegin' | 'refuseRemoved'> {
   readonly attachments: readonly Attachment[];
+  /** Undefined without a cluster folder. */
+  readonly firstStart: FirstStart | undefined;
   readonly config: () => Config;
   /** Updates the addresses in `config` from the SRV records. */
   readonly discover: () => Promise<void>;
 }
 
 export function serverHost(deps: HostDeps): ServerHost {
-  const { logger, environment, peerPort, clientPort, attachments, config } = deps;
+  const { logger, environment, peerPort, clientPort, attachments, firstStart, config } = deps;
   const { disk } = environment;
   const statefulSet = attachments.find((each) => each.replicas)?.replicas ?? null;
-  const guard = guardList(config(), peerPort, disk);
   return {
     logger,
     disk,
@@ -48,10 +47,8 @@ export function serverHost(deps: HostDeps): ServerHost {
     },
     options: () => identityOptions(config()),
     newDecider: (found, isWaiting) => {
-      if (!isWaiting) return () => decideStart({ disk, logger, dial: peerPort.dial, guard }, config(), found);
-      const options = withNonce(config());
-      const probe = createProbe({ dial: peerPort.dial, statefulSet, guard }, found, options);
-      return async () => decide(found, await probe(), options);
+      const probing = { disk, logger, dial: peerPort.dial, statefulSet, firstStart };
+      return isWaiting ? waitingDecider(probing, config(), found) : () => decideStart(probing, config(), found);
     },
     probeIntervalMs: statefulSet === null ? INTERVAL_MS : POD_INTERVAL_MS,
     onWait: (reason) => clientPort.explainWait(reason),

@@ -4,6 +4,7 @@ import type { StandbyMode as Standby, StandbyLoop } from '@understudy/cluster/in
 import type { ProbeSource } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';
 import { standbyAnswer } from '../ladder/inspection/answers.js';
+import { callWhileLost } from '../standby/lost-standby.js';
 import { standbyMetrics } from '../standby/standby-metrics.js';
 import { Readiness } from '../status/readiness.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
@@ -17,6 +18,7 @@ export interface StandbyMode extends Standby {
 export function serveStandby(deps: ModeDeps, config: Config, mode: Standby): StandbyMode {
   const { loop } = mode;
   deps.peerPort.answerInspections(standbyAnswer(deps, config, () => loop.cluster));
+  if (config.clusterDir) callWhileLost(loop, deps.peerPort, config, mode.ended);
   const readiness = new Readiness({ unregistered: () => whyUnregistered(loop) }, deps.processDetectors);
   const probes: ProbeSource = {
     version: VERSION_REPORT,

@@ -54,7 +54,7 @@ describe.runIf(HAS_OWN_HOST)('an empty listed machine', () => {
 
   it('waits while the cluster calls, and joins by the line of the status without a restart', async () => {
     const empty = await start(2);
-    await expect.poll(() => empty.whyNotReady()).toContain(`n1 at ${urlOf(1)} calls as a member`);
+    await expect.poll(() => empty.whyNotReady()).toContain(`n1 at ${urlOf(1)} has called as a member`);
     expect(warnings.join()).toContain('n2: waiting: n1 at');
 
     const line = `machines: ["${network}.1"]`;
@@ -67,19 +67,21 @@ describe.runIf(HAS_OWN_HOST)('an empty listed machine', () => {
     await expect.poll(() => ctlAt(1, 'status')).not.toContain('no majority');
   });
 
-  it('is called again after its own restart', async () => {
-    for (let starts = 0; starts < 2; starts++) {
-      const empty = await start(2);
-      await expect.poll(() => empty.whyNotReady()).toContain('calls as a member');
-      await empty.stop();
-    }
+  it('refuses a bootstrap also after the calls have ended and it has restarted, unless it is to start over', async () => {
+    const empty = await start(2);
+    await expect.poll(() => empty.whyNotReady()).toContain('has called as a member');
+    await Promise.all(servers.map((server) => server.stop()));
+    await start(2);
+    await expect(ctlAt(2, 'bootstrap')).rejects.toThrow(/n1 at .* has called.*"machines".*bootstrap --start-over\n$/s);
+    expect(await ctlAt(2, 'bootstrap', '--start-over')).toContain('The cluster has started');
+    expect(await ctlAt(2, 'get', 'hello')).toBe('');
   });
 
   it('bootstraps if its folder has another CA, and the caller logs nothing', { tags: ['slow'] }, async () => {
     await ctl('init', join(root, 'other'), `--machines=${network}.2`);
     warnings = [];
     const stranger = await start(2, { clusterDir: join(root, 'other') });
-    await stranger.joined;
+    await ctl(`--cluster-dir=${join(root, 'other')}`, 'bootstrap');
     expect(stranger.mode).toBe('peer');
     expect(warnings.filter((text) => text.startsWith('n1'))).toEqual([]);
     expect(warnings.length, warnings.join('\n')).toBeLessThan(3);

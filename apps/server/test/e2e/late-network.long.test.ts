@@ -47,6 +47,7 @@ describe.skipIf(whyNot !== undefined || lacks('ip'))('with a late network', { ti
     expect(await site.at(2).server.end('SIGTERM')).toEqual({ code: 0, signal: null });
     site.at(2).start(site.folderFlag);
     await site.each((one) => one.address('add'));
+    await site.ctl(site.folderFlag, 'bootstrap');
     await site.each((one) => one.joined());
     await waitUntil('the key is written', () => site.ctl(site.folderFlag, 'put', 'hello', 'world'));
     await site.serves(ALL);

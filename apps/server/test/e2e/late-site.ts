@@ -141,6 +141,7 @@ export class LateSite {
   /** Starts all machines from the folder, and writes a key. */
   async deploy(): Promise<void> {
     await this.each((one) => one.start(this.folderFlag));
+    await this.ctl(this.folderFlag, 'bootstrap');
     await this.each((one) => one.joined());
     await waitUntil('the key is written', () => this.ctl(this.folderFlag, 'put', 'hello', 'world'));
   }

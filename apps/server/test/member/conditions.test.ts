@@ -53,6 +53,7 @@ async function start(options: StartOptions = {}) {
     environment,
     ports,
     replicaSet: undefined,
+    firstStart: undefined,
     onMode: undefined,
     attach: async () => [attachment],
   };

@@ -18,7 +18,7 @@ import {
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { lacks, waitUntil } from '@understudy/testbed';
+import { lacks } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ctl } from '../../../ctl/test/ctl-output.js';
 import { parseCommandLine } from '../../src/config/command-line.js';
@@ -194,6 +194,8 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
     return server;
   }
 
+  const bootstrap = (clusterDir: string): Promise<string> => ctl(`--cluster-dir=${clusterDir}`, 'bootstrap');
+
   async function certificateAt(n: number): Promise<X509Certificate> {
     const socket = connect(2379, `${network}.${n}`, { ca: readFileSync(join(folder, 'ca.crt')) });
     await once(socket, 'secureConnect');
@@ -205,7 +207,7 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
   beforeAll(async () => {
     folder = await init(`${network}.1`, '--cert-hosts=balancer.example.com');
     await start(1, { name: 'root' });
-    await waitUntil('the cluster serves', () => ctl(`--cluster-dir=${folder}`, 'put', 'a', 'b'));
+    await bootstrap(folder);
   });
   afterAll(() => Promise.all(servers.map((server) => server.stop())));
 
@@ -239,6 +241,7 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
     const backupUrl = `file://${join(root, 'backups')}`;
     const own = await init(`${network}.11`, `--backup-url=${backupUrl}`);
     await start(11, { clusterDir: own });
+    await bootstrap(own);
     await (await start(12, { clusterDir: own, backupKeyFile: join(folder, 'backup.key') })).joined;
     await (await start(13, { clusterDir: own })).joined;
     const named = async () =>
@@ -251,7 +254,8 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
     const file = join(clusterDir, 'understudy.yaml');
     const settings = readFileSync(file, 'utf8').replace(/^trusted-ca-file/m, 'client-transport-security:\n  $&');
     writeFileSync(file, `${settings}---\n`);
-    await (await start(31, { clusterDir })).joined;
+    await start(31, { clusterDir });
+    await bootstrap(clusterDir);
     expect(await ctl(`--cluster-dir=${clusterDir}`, 'put', 'a', 'b')).toContain('OK');
   });
 
@@ -262,7 +266,7 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
         { clusterDir: '', listenPeerUrls: ['http://127.0.0.1:0'], listenClientUrls: ['http://127.0.0.1:0'] },
         /earlier trial/,
       ],
-      [{ clusterDir: await init(`${network}.4`) }, /with another folder/],
+      [{ clusterDir: await init(`${network}.4`), bootstrapExpect: 1 }, /with another folder/],
     ] satisfies [StartOptions, RegExp][];
     for (const [options, message] of trials) {
       const trial = await start(4, options);

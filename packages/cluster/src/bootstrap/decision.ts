@@ -71,6 +71,8 @@ export interface MemberPlan extends KnownAtStart {
   readonly isFounding?: boolean;
   /** Why the new cluster must come from a backup, if it must not start empty. */
   readonly restoreReason?: string;
+  /** An operator has asked for an empty cluster, so no backup is restored. */
+  readonly startsEmpty?: boolean;
   /** The lost cluster that the restored one replaces. */
   readonly lostClusterId?: string;
 }

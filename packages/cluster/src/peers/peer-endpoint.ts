@@ -38,6 +38,13 @@ export class PeerEndpoint<Backend extends EndpointMember = EndpointMember> {
     return this.#memory !== null;
   }
 
+  /** The cluster of a member, or the one that a standby remembers. Null if there is none; undefined between two modes. */
+  get clusterId(): string | null | undefined {
+    const memory = this.#memory?.();
+    if (memory === undefined) return this.#backend?.clusterReport()?.clusterId;
+    return memory.kind === 'remembers' ? memory.clusterId : null;
+  }
+
   open(backend: Backend): void {
     this.#backend = backend;
     this.#memory = null;

@@ -54,7 +54,10 @@ export class Site {
     const hosts = [`--machines=${FIRST_MACHINES.map(addressOf)}`, `--cert-hosts=${addressOf(BALANCER_HOST)}`];
     await this.run(PROGRAM_HOST, [process.execPath, CTL, 'init', this.folder, ...hosts, ...initFlags]);
     appendFileSync(join(this.folder, 'understudy.yaml'), `auth-token-ttl: ${TOKEN_TTL_S}\npolicy: ${POLICY}\n`);
-    await Promise.all(FIRST_MACHINES.map(() => this.start(this.newMachine())));
+    await Promise.all([
+      ...FIRST_MACHINES.map(() => this.start(this.newMachine())),
+      this.run(PROGRAM_HOST, [process.execPath, CTL, `--cluster-dir=${this.folder}`, 'bootstrap', '--wait=1m']),
+    ]);
     await Promise.all([this.start(this.newMachine()), this.start(PROGRAM_HOST)]);
   }
 

@@ -139,6 +139,7 @@ describe.skipIf(lacks('buildah', 'unshare', 'ip') || lacksRoot('the image'))('th
       });
     const serve = [...image.config.Entrypoint, '--data-dir=secured'];
     for (const host of ['n1', 'n2']) servers.set(host, withFolder(host, serve));
+    expect(await withFolder('n1', ['ctl', 'bootstrap']).exited()).toMatchObject({ code: 0 });
     await logged('n2', 'registered as a standby');
     const status = async (): Promise<string> => {
       const ctl = withFolder('n2', ['ctl', 'status']);

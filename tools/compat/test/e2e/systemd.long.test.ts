@@ -76,6 +76,7 @@ describe.skipIf(lacks('python3', 'systemd-notify'))('with a notify socket', () =
     const watched = { ...environmentOf(1), NOTIFY_SOCKET: socket, WATCHDOG_USEC: '1000000' };
     const server = start('sh', ['-c', 'WATCHDOG_PID=$$ exec "$0" "$1"', process.execPath, SERVER_BIN], watched);
     const others = [2, 3].map((n) => start(process.execPath, [SERVER_BIN], environmentOf(n)));
+    await start(process.execPath, [CTL, '--cluster-dir', join(directory, 'cluster'), 'bootstrap']).exited();
     await waitUntil('the start is reported', () => count('READY=1') === 1);
     await fed();
     // The log names a variable that belongs to no flag.

@@ -16,16 +16,29 @@ export type BackupDirectory =
 const MOUNT_TABLES = { configured: '/etc/fstab', active: '/proc/self/mounts' };
 
 /** True for a directory that is yet to be created. Throws BackupError `unavailable` if its volume may be missing. */
-export async function isNewDirectory({ url }: ObjectStore): Promise<boolean> {
-  if (!url.startsWith('file:')) return false;
-  const path = fileURLToPath(url);
-  const directory = await inspectBackupDirectory(path);
-  if (directory.kind === 'listable' || directory.kind === 'new') return directory.kind === 'new';
-  const text =
-    directory.kind === 'unmounted'
-      ? `/etc/fstab has a volume at ${directory.mountPoint}, which is not mounted; mount it`
-      : 'the directory does not exist, and its volume may not be mounted; mount it, or create the directory if there are no backups yet';
-  throw new BackupError('unavailable', `cannot look for backups in ${path}: ${text}`);
+export async function isNewDirectory(store: ObjectStore): Promise<boolean> {
+  const kind = await kindOf(store);
+  if (kind !== 'doubtful') return kind === 'new';
+  throw unavailable(
+    store,
+    'the directory does not exist, and its volume may not be mounted; mount it, or create the directory if there are no backups yet',
+  );
+}
+
+/** True for a directory that does not exist. Throws BackupError `unavailable` if its volume is known to be missing. */
+export async function isAbsentDirectory(store: ObjectStore): Promise<boolean> {
+  return (await kindOf(store)) !== 'listable';
+}
+
+async function kindOf(store: ObjectStore): Promise<'listable' | 'new' | 'doubtful'> {
+  if (!store.url.startsWith('file:')) return 'listable';
+  const directory = await inspectBackupDirectory(fileURLToPath(store.url));
+  if (directory.kind !== 'unmounted') return directory.kind;
+  throw unavailable(store, `/etc/fstab has a volume at ${directory.mountPoint}, which is not mounted; mount it`);
+}
+
+function unavailable({ url }: ObjectStore, text: string): BackupError {
+  return new BackupError('unavailable', `cannot look for backups in ${fileURLToPath(url)}: ${text}`);
 }
 
 /** `path` is absolute. */

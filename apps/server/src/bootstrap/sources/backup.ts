@@ -18,7 +18,10 @@ interface RestoreDeps {
 }
 
 type RestoreConfig = Pick<Config, 'backup' | 'dataDir' | 'policySettings' | 'restoreSource'>;
-type RestorePlan = Pick<MemberPlan, 'bootstrap' | 'founders' | 'lostClusterId' | 'memberId' | 'restoreReason'>;
+type RestorePlan = Pick<
+  MemberPlan,
+  'bootstrap' | 'founders' | 'lostClusterId' | 'memberId' | 'restoreReason' | 'startsEmpty'
+>;
 
 /** True if the data directory now has the only member of the new cluster; false if the plan is to be followed. */
 export async function bootstrapFromBackup(
@@ -32,7 +35,7 @@ export async function bootstrapFromBackup(
   const own = plan.bootstrap.find(({ id }) => id === plan.memberId);
   // An initial member that starts late writes the first entries too, but its cluster exists.
   const exists = Object.keys(plan.founders ?? {}).length > 0;
-  if (!backup || backup.restore === 'never' || own === undefined || exists) return false;
+  if (!backup || backup.restore === 'never' || own === undefined || exists || plan.startsEmpty) return false;
   // With registrations, this machine bootstraps for all, and the others join whatever it bootstraps.
   if (plan.bootstrap.length > 1 && !own.registration) {
     throw ConfigError.forFlag(
