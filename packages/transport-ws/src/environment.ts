@@ -48,6 +48,8 @@ export interface WsTransportDeps {
   readonly onParted?: (hello: PeerHello) => void;
   /** Called when either side refuses a handshake, at most once per `logIntervalMs` for the same refusal. */
   readonly onRefused?: (refusal: Refusal) => void;
+  /** Called with each hello of a caller from another cluster, which is refused. Must not throw. */
+  readonly onOtherCluster?: (hello: PeerHello) => void;
   /** Called with the round-trip time when a peer answers a ping. Must not throw. */
   readonly onRoundTrip?: (peer: number, durationMs: number) => void;
   /** Called when a snapshot transfer in either direction has completed or failed. Must not throw. */
@@ -85,6 +87,7 @@ export class Environment {
   readonly random: (exclusiveMax: number) => number;
   /** For messages that need no limit, since their caller does not repeat them. */
   readonly logger: TransportLogger | undefined;
+  readonly onOtherCluster: ((hello: PeerHello) => void) | undefined;
   readonly #onRefused: ((refusal: Refusal) => void) | undefined;
   readonly #logLimit: LogLimit;
   /** Callers that are no peers may dial again and again: each is logged once. */
@@ -109,6 +112,7 @@ export class Environment {
     this.clock = deps.clock ?? { now: () => performance.now() };
     this.random = deps.random ?? ((exclusiveMax) => Math.floor(Math.random() * exclusiveMax));
     this.logger = deps.logger;
+    this.onOtherCluster = deps.onOtherCluster;
     this.#onRefused = deps.onRefused;
     this.#logLimit = new LogLimit(options.logIntervalMs);
   }

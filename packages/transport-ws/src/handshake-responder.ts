@@ -78,6 +78,7 @@ export class HandshakeResponder {
       this.#opening.send(encodeRefusal(rejection.reason, rejection.configIndex));
       this.#env.refused(refusalOf(greeting.from, 'us', rejection, greeting.protocolMax));
       this.drop(CloseCode.refused, rejection.reason);
+      if (greeting.clusterId !== this.#env.identity.clusterId) this.#env.onOtherCluster?.(hello);
       return;
     }
     this.#hello = hello;

@@ -1,3 +1,4 @@
+export { answerAsEmpty } from './answer-as-empty.js';
 export { cacheFolder } from './cache-folder.js';
 export { Authority, type KeyPair, withChain } from './certificates.js';
 export { copyLiveDirectory } from './copy-live-directory.js';

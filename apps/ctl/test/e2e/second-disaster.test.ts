@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TestCluster } from '@understudy/testbed';
+import { answerAsEmpty, TestCluster } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { capture } from '../capture.js';
 
@@ -69,7 +69,8 @@ it('backups do not wait for an initial member that has not started', async () =>
   for (const name of ['n1', 'n2']) cluster.member(name).process.start();
   const ctl = async (...words: string[]) =>
     (await capture([`--endpoints=${cluster.member('n1').clientUrl}`, ...words])).stdout;
-  await expect.poll(() => ctl('backup', 'status')).toContain('The last good backup');
+  const backsUp = () => expect.poll(() => ctl('backup', 'status')).toContain('The last good backup');
+  await answerAsEmpty(cluster.member('n3').peerUrl, backsUp);
 });
 
 it.each(['url', 'timeline'])('--backup-restore-%s is used once, and refused if that is unknown', async (kind) => {

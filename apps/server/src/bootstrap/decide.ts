@@ -20,7 +20,14 @@ import { type ClusterReport, formatId } from '@understudy/cluster/internal/table
 import { ConfigError, refuseOtherPlace } from '@understudy/data-dir';
 import type { Config } from '../config/config.js';
 import { type Answers, type DecisionOptions, refuseFlag } from './decision.js';
-import { bootstrapOptions, joinAsAdded, startAsInitialMember } from './initial-cluster.js';
+import {
+  bootstrapOptions,
+  joinAsAdded,
+  namesInitialMembers,
+  startAlone,
+  startAsInitialMember,
+  waitForInitialMembers,
+} from './initial-cluster.js';
 import { bootstrapByDns, bootstrapByStatefulSet } from './new-cluster.js';
 import { followPods } from './recorded-cluster.js';
 import { methodOf } from './sources/flags.js';
@@ -36,7 +43,11 @@ export function decide(disk: DiskState, answers: Answers | null, options: Decisi
 function decideByMethod(disk: DiskWithoutLog, answers: Answers | null, options: DecisionOptions): Decision {
   const { standby } = disk;
   const method = methodOf(disk, options);
-  if (method.kind === 'flags') return standby === null ? decideByFlags(answers, options) : remainStandby(answers);
+  if (method.kind === 'flags') {
+    // An initial member that has waited for the others has a standby file too.
+    const isInitial = disk.isUnused && namesInitialMembers(options);
+    return standby === null || isInitial ? decideByFlags(answers, options) : remainStandby(answers);
+  }
 
   const registration = standby?.registration ?? '';
   if (method.kind === 'list') {
@@ -68,19 +79,19 @@ function ofOneCluster(reports: readonly ClusterReport[], registration: string): 
   return reports.filter(({ clusterId }) => clusterId === chosen?.clusterId);
 }
 
-/** As in etcd, unreachable machines do not stop the bootstrap of `--initial-cluster`. */
 function decideByFlags(answers: Answers | null, config: DecisionOptions): Decision {
   const misplaced = refuseIfMisplaced(config);
   if (misplaced !== null) return misplaced;
   if (answers === null) return ASK;
   const decision = findPlace(answers, config);
-  return decision.kind === 'bootstrap' ? (refuseIfRemembered(decision.clusterId, answers) ?? decision) : decision;
+  if (decision.kind !== 'bootstrap') return decision;
+  return refuseIfRemembered(decision.clusterId, answers) ?? waitForInitialMembers(answers, config) ?? decision;
 }
 
 function findPlace(answers: Answers, config: DecisionOptions): Decision {
   if (config.join.length > 0) return joinOrStandBy(answers.reports, bootstrapOptions(config));
   if (config.initialClusterState === 'existing') return joinAsAdded(answers, config);
-  return startAsInitialMember(answers.reports, config);
+  return config.startsAlone ? startAlone(config) : startAsInitialMember(answers.reports, config);
 }
 
 /** `--initial-cluster` must list this machine by its name, with the URLs that it advertises. */

@@ -1,12 +1,15 @@
-/** The rules of `decide` for `--initial-cluster`, from which the ids of a cluster follow. Pure. */
+/** The rules of `decide` for `--initial-cluster`, from which the ids of a cluster follow, and for a server alone. Pure. */
 
 import {
   type BootstrapOptions,
   type Decision,
   type MemberPlan,
   ownEntries,
+  planAlone,
   planJoin,
   refuseIfTwoClusters,
+  type Wait,
+  waitForAll,
 } from '@understudy/cluster/internal/bootstrap';
 import { sameUrls } from '@understudy/cluster/internal/peers';
 import {
@@ -16,7 +19,7 @@ import {
   type MemberView,
   parseId,
 } from '@understudy/cluster/internal/tables';
-import { clusterFromFlags } from '@understudy/data-dir';
+import { clusterFromFlags, type InitialMember } from '@understudy/data-dir';
 import { adviceFor } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 import { type Answers, type DecisionOptions, refuse, refuseFlag } from './decision.js';
@@ -90,6 +93,24 @@ export function startAsInitialMember(reports: readonly ClusterReport[], config: 
     founders: (report && planJoin(own.id, report).founders) ?? {},
   };
   return ifWiped(clusterId, known, reports, config) ?? plan;
+}
+
+/** Whether `--initial-cluster` or a discovery service asks for a new cluster. */
+export function namesInitialMembers({ join, initialClusterState, startsAlone }: Config): boolean {
+  return join.length === 0 && initialClusterState !== 'existing' && !startsAlone;
+}
+
+/** An unreachable initial member may have all the data of these ids. Null if all have answered, or a leader exists. */
+export function waitForInitialMembers({ machines, reports }: Answers, config: Config): Wait | null {
+  if (!namesInitialMembers(config) || reports.some(({ leaderId }) => leaderId !== '')) return null;
+  // One answer is enough for a member with several URLs.
+  const answersOf = ({ peerUrls }: InitialMember) => machines.filter(({ url }) => peerUrls.includes(url));
+  const missing = config.initialCluster.map(answersOf).filter((answers) => answers.every((one) => 'cause' in one));
+  return waitForAll(missing.flat());
+}
+
+export function startAlone({ name, advertisePeerUrls, clusterToken, nonce }: DecisionOptions): MemberPlan {
+  return planAlone({ name, peerUrls: advertisePeerUrls, registration: nonce }, clusterToken);
 }
 
 /**

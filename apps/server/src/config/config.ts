@@ -47,8 +47,8 @@ export interface Config extends FlagSettings, Urls, ProcessSettings {
   /** The content of `--cluster-secret-file`, with which a machine proves that it may become a member; null if there is none. */
   readonly clusterSecret: Uint8Array | null;
   readonly clusterToken: string;
-  /** True if the token was set: then a data directory with another token is refused. */
-  readonly clusterTokenGiven: boolean;
+  /** No flag names another machine or the initial members, so this machine bootstraps a cluster of one. */
+  readonly startsAlone: boolean;
   /**
    * Replaces a leader whose regular heartbeats stop before the election timeout. Disabled if the user set the timeout, and
    * in a program that embeds the server, whose own code may block it at any time.
@@ -153,7 +153,8 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     zone: checkedZone(options.zone ?? ''),
     clusterSecret: clusterSecret(options.clusterSecretFile),
     clusterToken: options.initialClusterToken,
-    clusterTokenGiven: given.initialClusterToken !== undefined,
+    startsAlone:
+      join.length === 0 && (options.initialCluster ?? options.discoveryToken ?? options.discoverySrv) === undefined,
     quotaBackendBytes: quotaOf(options.quotaBackendBytes),
     grpcKeepAliveMinTimeMs: options.grpcKeepaliveMinTimeMs,
     grpcKeepAliveIntervalMs: options.grpcKeepaliveIntervalMs,

@@ -175,7 +175,9 @@ describe.each(Object.entries({ ...FIXED_IDS, ...RANDOM_IDS }))('the disk overrid
   ]);
 });
 
-describe.each(Object.entries(FIXED_IDS))('with %s, a standby that has not met its cluster', (_, config) => {
+const JOIN_ONLY = { '--initial-cluster-state=existing': EXISTING, '--join': JOIN, 'no flags': flags({}) };
+
+describe.each(Object.entries(JOIN_ONLY))('with %s, a standby that has not met its cluster', (_, config) => {
   table({ config, disk: registered('a') }, [
     ['asks first', null, ASKS],
     ['never bootstraps', [empty('b'), empty('c')], standsBy(null)],
@@ -193,8 +195,17 @@ describe('with --initial-cluster, a machine', () => {
       refuses(/for "a", but/),
       { config: { ...STATIC, advertisePeerUrls: [urlOf('x')] } },
     ],
-    ['bootstraps although the others are unreachable', [down('b'), down('c')], BOOTSTRAPS_BY_FLAGS],
-    ['bootstraps alone without the flag', [], { kind: 'bootstrap', bootstrap: { length: 1 } }, { config: flags({}) }],
+    ['waits for an unreachable member', [empty('b'), down('c')], waits(/c.test/)],
+    ['waits for a member that is starting', [empty('b'), unsure('c')], waits(/c.test/)],
+    ['waits for it also beside a member without a leader', [member('b', OURS), down('c')], waits(/c.test/)],
+    ['does not wait if there is a leader', [member('b', led(OURS)), down('c')], BOOTSTRAPS_BY_FLAGS],
+    ['bootstraps when all have answered', [empty('b'), empty('c')], BOOTSTRAPS_BY_FLAGS, { disk: registered('a') }],
+    [
+      'needs only one answer of a member with two URLs',
+      [empty('b'), down('c')],
+      { kind: 'bootstrap' },
+      { config: flags({ initialCluster: [`a=${urlOf('a')}`, `b=${urlOf('b')}`, `b=${urlOf('c')}`] }) },
+    ],
     ['writes the same first entries if it starts late', [member('b', OURS)], BOOTSTRAPS_BY_FLAGS],
     ['is refused if any member is in another cluster', [member('b', OURS), member('c', OTHER)], refuses(/4d already/)],
     ['stands by if it has run before', [member('b', led(hasRun('a', OURS)))], standsBy(OURS)],
@@ -216,6 +227,12 @@ describe('with --initial-cluster, a machine', () => {
     ['believes a member over a standby', [remembers('b', OURS), member('c', OURS)], BOOTSTRAPS_BY_FLAGS],
     ['ignores a standby of another cluster', [remembers('b', OTHER)], BOOTSTRAPS_BY_FLAGS],
   ]);
+});
+
+it('a machine without flags bootstraps alone, under another cluster id each time', () => {
+  const [one, other] = [1, 2].map((nonce) => decideIn({ config: flags({}), nonce: formatId(nonce) }, []) as MemberPlan);
+  expect(one).toMatchObject({ kind: 'bootstrap', bootstrap: { length: 1 }, memberId: other?.memberId });
+  expect(one?.clusterId).not.toBe(other?.clusterId);
 });
 
 describe('with --initial-cluster-state=existing, a machine', () => {

@@ -1,6 +1,6 @@
 import { Client } from '@understudy/client';
 import { LadderService } from '@understudy/protocol';
-import { waitUntil } from '@understudy/testbed';
+import { answerAsEmpty, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { setPolicy } from '../e2e/ladder-status.js';
 import { type Machine, Machines, QUICK_POLICY } from '../machines.js';
@@ -63,7 +63,7 @@ it('both sides report it if two machines have bootstrapped without the third', {
   const [tried, ...fresh] = all;
   await tryAlone(tried);
   await Promise.all(fresh.map((machine) => machine.start(...QUICK, ...flags())));
-  await on(fresh[0], (client) => client.put('key', 'value'));
+  await answerAsEmpty(tried.peerUrl, () => on(fresh[0], (client) => client.put('key', 'value')));
   await tried.start(...QUICK, ...flags());
   for (const machine of all) await waitUntil(`${machine.name} reports it`, () => reports(machine));
   await unite(fresh[0], [tried]);
@@ -78,4 +78,38 @@ it('the problem ends when the flags no longer name the other cluster, which neve
   await one.stop();
   await one.start(...QUICK);
   expect(await reports(one)).toBe(false);
+});
+
+describe('a server that starts alone without flags', () => {
+  const clusterIdOf = (machine: Machine) =>
+    on(machine, async (client) => (await client.put('a', 'b')).header?.clusterId);
+
+  it('has another cluster id with each new data directory', async () => {
+    const ids = [];
+    for (const step of ['stop', 'wipe', 'stop'] as const) {
+      ids.push(await clusterIdOf(await all[0].start(...QUICK)));
+      await all[0][step]();
+    }
+    expect(ids[1]).toBe(ids[0]);
+    expect(ids[2]).not.toBe(ids[0]);
+  });
+
+  it('stops if the cluster that has grown from it calls after the loss of its disk', { tags: ['slow'] }, async () => {
+    const [first, ...others] = all;
+    await unite(await first.start(...QUICK), others);
+    await first.wipe();
+    await first.start(...QUICK);
+    const refusal = { message: expect.stringContaining('another data directory') };
+    expect(await first.server.ended).toMatchObject({ kind: 'failed', error: refusal });
+    await expect(first.start(...QUICK)).rejects.toMatchObject(refusal);
+  });
+
+  it('goes on if a cluster calls that had another member at its address', { tags: ['slow'] }, async () => {
+    const [first, second, third] = all;
+    await unite(await first.start(...QUICK), [second, third]);
+    await third.wipe();
+    await third.start(...QUICK);
+    await third.logs(/a stranger was refused/);
+    await clusterIdOf(third);
+  });
 });

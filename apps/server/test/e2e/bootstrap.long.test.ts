@@ -1,9 +1,8 @@
 // Machines lose their disks and start again. No empty store may serve under the identity of a cluster that had data.
 import { readdir, rm } from 'node:fs/promises';
-import { createServer } from 'node:http';
 import { type ClusterReport, formatId } from '@understudy/cluster/internal/tables';
 import { recoverSurvivor } from '@understudy/data-dir';
-import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { answerAsEmpty, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { equalMachines } from './equal-machines.js';
 import { LadderView } from './ladder-view.js';
@@ -114,12 +113,8 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
       await waitUntil('it answers', async () => (await memoryOf(machine)) === 'none');
     const founder = (await fetch(wiped.peerUrl)).headers.get('understudy-founder') ?? '';
     await wipe(wiped);
-    // Stands in for the machine that answers, and never hears of the cluster.
-    const headers = { 'understudy-cluster': 'none', 'understudy-founder': founder };
-    const answering = createServer((_, response) => response.writeHead(404, headers).end());
-    answering.listen(Number(new URL(wiped.peerUrl).port), '127.0.0.1');
     start(first);
-    await put(first).finally(() => answering.close().closeAllConnections());
+    await answerAsEmpty(wiped.peerUrl, () => put(first), founder);
     const seat = (await reportOf(first)).members.find(({ registration }) => registration === founder);
     start(wiped);
     await new LadderView(cluster).voters(['m1', 'm2', 'm3'], PATIENCE_MS);
@@ -148,12 +143,27 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     return [...cluster.members] as Three;
   }
 
+  it('two wiped voters wait for the third, stop when it returns, and its keys can be recovered', async () => {
+    const [a, b, c] = await three();
+    await kill(c);
+    await wipe(a, b);
+    start(a, b);
+    for (const machine of [a, b]) await says(machine, new RegExp(`never had one: ${c.peerUrl}`));
+    expect((await fetch(`${a.clientUrl}/readyz`)).status).toBe(503);
+    start(c);
+    expect(await Promise.race([a.process.exited(), b.process.exited()])).toMatchObject({ code: 1 });
+    await kill(a, b, c);
+    await recoverSurvivor(c.dataDir);
+    start(c);
+    expect(await hasKey(c)).toBe(true);
+  });
+
   it('two wiped voters that bootstrap again stop when the third returns, and its keys can be recovered', async () => {
     const [a, b, c] = await three();
     await kill(c);
     await wipe(a, b);
     start(a, b);
-    expect(await hasKey(a)).toBe(false);
+    expect(await answerAsEmpty(c.peerUrl, () => hasKey(a))).toBe(false);
     start(c);
     for (const { process } of [a, b]) {
       expect(await process.exited()).toMatchObject({ code: 1 });
@@ -173,6 +183,7 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     await kill(c);
     await wipe(a, b);
     start(a, b);
+    await answerAsEmpty(c.peerUrl, () => hasKey(a));
     await waitUntil('it is removed', () => call(a, 'cluster/member/remove', { ID: id }), PATIENCE_MS);
     // Members dial a removed one for a moment longer.
     await hasKey(b);

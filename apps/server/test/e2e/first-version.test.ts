@@ -3,7 +3,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { NEWEST_CLUSTER_VERSION } from '@understudy/cluster/internal/tables';
-import { LAST_RELEASE, TestCluster, waitUntil } from '@understudy/testbed';
+import { answerAsEmpty, LAST_RELEASE, TestCluster, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { jsonCall } from '../json-call.js';
 
@@ -17,7 +17,7 @@ it('a new cluster makes backups while an initial member is missing, and has the 
   await mkdir(backups);
 
   for (const { process } of [first, second]) process.start(flags);
-  await first.process.answers(`${first.clientUrl}/health`);
+  await answerAsEmpty(late.peerUrl, () => first.process.answers(`${first.clientUrl}/health`));
   expect(await jsonCall(first.clientUrl, '/v3/kv/put', { key: 'YQ==' })).toMatchObject({ status: 200 });
   await waitUntil('a backup is written', async () => (await readdir(backups)).length > 0);
   await expect.poll(mark).toEqual([`format-${LAST_RELEASE.version}`]);

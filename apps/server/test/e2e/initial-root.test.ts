@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { answerAsEmpty, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkRootFlags, initialRootPassword } from '../../src/config/root-password.js';
 
@@ -60,6 +60,8 @@ describe('a new cluster with a password for root', () => {
 
   it('refuses a client without a user from the first moment on, and is not ready before root can log in', async () => {
     first.process.start();
+    const isMember = () => waitUntil('it is a member', async () => (await fetch(`${first.peerUrl}/members`)).ok);
+    await answerAsEmpty(cluster.member('n2').peerUrl, () => answerAsEmpty(cluster.member('n3').peerUrl, isMember));
     const early = await waitUntil('an answer of the member', async () => {
       const answer = await post('kv/range', { key: PUT.key, serializable: true });
       return answer.message === 'starting' ? null : answer;

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { lacks, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { answerAsEmpty, lacks, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
 import { notifyReady } from '../../src/process/notify-ready.js';
 import { createLogger } from '../../src/telemetry/logger.js';
@@ -39,7 +39,8 @@ it.skipIf(lacks('python3', 'systemd-notify'))(
     const [first, second] = cluster.members as [TestMember, TestMember];
     first.process.start([], { NOTIFY_SOCKET: socket });
     const readiness = async (): Promise<string> => (await fetch(`${first.clientUrl}/readyz`)).text();
-    await waitUntil('it serves without a leader', async () => (await readiness()).includes('NO LEADER'));
+    const isLeaderless = async (): Promise<boolean> => (await readiness()).includes('NO LEADER');
+    await answerAsEmpty(second.peerUrl, () => waitUntil('it serves without a leader', isLeaderless));
     expect(told).toEqual(['listening']);
     expect(first.process.output).not.toContain('ready to serve client requests');
     second.process.start();

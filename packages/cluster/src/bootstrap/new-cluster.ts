@@ -6,6 +6,8 @@
 
 import { createHash } from 'node:crypto';
 import type { Answer } from '../peers/discovery.js';
+import { bootstrapMemberId, loneClusterId } from '../records/member-id.js';
+import { type MemberRecord, newMemberRecord } from '../records/member-record.js';
 import { type BootstrapOptions, type MemberPlan, type Wait, waitFor } from './decision.js';
 import { type InitialMachine, initialMembers } from './initial-members.js';
 
@@ -97,4 +99,20 @@ export function planBootstrap(
   const { clusterId, members } = initialMembers([{ peerUrls, registration: nonce }, ...others]);
   const [memberId = 0] = members.filter(({ registration }) => registration === nonce).map(({ id }) => id);
   return { kind: 'bootstrap', memberId, clusterId, bootstrap: members, contacts: members, isFounding: true };
+}
+
+/**
+ * Plans a cluster of one that nobody has asked for. Its id is random. Its member's id follows from the address, so that
+ * the member recognises the calls of an earlier cluster that it has belonged to: see `hasGrownFromThisMember`.
+ */
+export function planAlone(own: InitialMachine & Pick<MemberRecord, 'name'>, token: string): MemberPlan {
+  const member = newMemberRecord({ ...own, id: bootstrapMemberId(own.peerUrls, token) });
+  const members = [member];
+  return {
+    kind: 'bootstrap',
+    memberId: member.id,
+    clusterId: loneClusterId(member),
+    bootstrap: members,
+    contacts: members,
+  };
 }

@@ -19,7 +19,7 @@ export {
   planJoin,
   refuseIfTwoClusters,
 } from '../bootstrap/existing-cluster.js';
-export { machinesAt, planBootstrap, waitForAll, waitForBootstrapBy } from '../bootstrap/new-cluster.js';
+export { machinesAt, planAlone, planBootstrap, waitForAll, waitForBootstrapBy } from '../bootstrap/new-cluster.js';
 export { probeMachines } from '../bootstrap/probe.js';
 export { planRestart, type StoredIdentity } from '../bootstrap/restart.js';
 export { findFirstRelease } from '../member/first-release-check.js';

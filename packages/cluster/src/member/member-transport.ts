@@ -10,7 +10,7 @@ import { BootstrapIdentity } from '../peers/bootstrap-identity.js';
 import { newIncarnation } from '../peers/incarnation.js';
 import { acknowledgedTo, IncarnationHistory } from '../peers/incarnation-history.js';
 import { type MemberRejection, rejectionByPeer } from '../peers/rejection.js';
-import { formatId } from '../records/member-id.js';
+import { formatId, loneClusterId } from '../records/member-id.js';
 import type { Incarnation } from '../records/member-record.js';
 import { libraryLogger } from '../runtime/logger.js';
 import { hasLeft } from '../tables/has-left.js';
@@ -103,6 +103,9 @@ export function openMemberTransport(
         bootstrap.greeted(hello);
       },
       onParted: (hello) => history.parted(hello),
+      onOtherCluster: (hello) => {
+        if (hasStartedAlone(clusterId, state) && bootstrap.hasGrownFromThisMember(hello)) onRejected('other-directory');
+      },
       ...observers,
       onRefused: (refusal) => {
         releases.noteRefusal(refusal);
@@ -133,4 +136,10 @@ export function openMemberTransport(
     incarnation: { bootCount, lifeId: claim.lifeId },
     firstReleasePeers: releases.refused,
   };
+}
+
+/** Whether the only member has started this cluster without being asked to. It may then have lost the disk of another. */
+function hasStartedAlone(clusterId: number, state: MemberState): boolean {
+  const members = state.members.list();
+  return members.length === 1 && members.every((only) => loneClusterId(only) === clusterId);
 }

@@ -74,6 +74,13 @@ export class BootstrapIdentity {
     return 'wrong-cluster';
   }
 
+  /** Whether the caller's cluster had this member as its only initial one, with another directory. */
+  hasGrownFromThisMember(hello: Hello): boolean {
+    const { memberId, directoryId } = this.#deps.own;
+    const theirs = initialDirectoriesOf(hello);
+    return Object.keys(theirs).length === 1 && hasOtherDirectory(theirs, formatId(memberId), directoryId);
+  }
+
   #report(memberId: number): void {
     if (this.#reported.has(memberId) || this.#reported.size >= MAX_REPORTED) return;
     this.#reported.add(memberId);

@@ -43,3 +43,8 @@ export function isId(value: unknown): boolean {
   const id = parseId(value);
   return id > 0 && Number.isSafeInteger(id);
 }
+
+/** The id of a cluster that this member has started alone. Its registration is random. */
+export function loneClusterId({ id, registration }: { readonly id: number; readonly registration: string }): number {
+  return bootstrapClusterId([id], `alone ${registration}`);
+}
