@@ -116,15 +116,13 @@ it('each bootstrap has new ids, and a late member writes the first entries only 
 
 const OURS = clusterReport([memberView(1), memberView(3)]);
 const FOREIGN = clusterReport([memberView(2)], { clusterId: formatId(13) });
-const RECOVERED = { ...FOREIGN, formerClusterId: OURS.clusterId };
 
 it.each([
   ['ignores an unrelated cluster', [FOREIGN], { clusterId: 12, contacts: [] }],
-  ['is refused if a former peer was recovered', [RECOVERED], { code: 'unusable-directory' }],
-  ['continues if its own cluster answers too', [RECOVERED, OURS], { contacts: [{ id: 1 }, { id: 3 }] }],
+  ['takes its contacts from its own cluster', [FOREIGN, OURS], { contacts: [{ id: 1 }, { id: 3 }] }],
 ])('a restart %s', async (_, reports, expected) => {
   const ask = async (urls: readonly string[]) => (urls.includes(urlOf(2)) ? reports : []);
-  const options = { dataDir: '/data', advice: DEFAULT_ADVICE, restartUrls: [] };
+  const options = { restartUrls: [] };
   const plan = planRestart(ask, options, { memberId: 1, clusterId: 12, formerClusterId: 0 }, [recordOf(2)]);
-  expect(await plan.catch((error: unknown) => error)).toMatchObject(expected);
+  expect(await plan).toMatchObject(expected);
 });

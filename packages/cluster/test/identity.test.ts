@@ -1,7 +1,6 @@
 /** The specification of the identity check: what another machine is, and what follows in each situation. */
 
 import { describe, expect, it } from 'vitest';
-import { planRestart } from '../src/bootstrap/restart.js';
 import { actionFor, type IdentityAction, type Situation, type Situations } from '../src/identity/actions.js';
 import {
   compareMembers,
@@ -11,9 +10,7 @@ import {
   type Relation,
 } from '../src/identity/compare.js';
 import { type OwnIdentity, positionIn } from '../src/identity/identity.js';
-import { formatId } from '../src/records/member-id.js';
 import type { ClusterReport, MemberView } from '../src/records/member-view.js';
-import { DEFAULT_ADVICE } from '../src/runtime/advice.js';
 
 /** Each voter is `ID@HOST`, and its directory has the same id. The first one leads. */
 function report(voters: string, more: Partial<ClusterReport> = {}): ClusterReport {
@@ -157,15 +154,4 @@ describe('the table of actions', () => {
   ])('%s: %s (%s) → %s', (situation, relation, facts, action) => {
     expect(actionFor(relation, situation, only(facts))).toBe(action);
   });
-});
-
-it("a restart is refused if a successor has a peer's address, and no member of its own cluster answers", async () => {
-  const options = { dataDir: 'data', advice: DEFAULT_ADVICE, restartUrls: [] };
-  const stored = { memberId: 1, clusterId: 7, formerClusterId: 0 };
-  const restart = (...reports: ClusterReport[]) =>
-    planRestart(async () => reports, options, stored, [{ id: 2, peerUrls: ['http://b:2380'] }]);
-  const successor = (voters: string) => report(voters, { clusterId: formatId(8), formerClusterId: formatId(7) });
-  await expect(restart(successor('b@b'))).rejects.toThrow('was recovered from');
-  expect((await restart(successor('b@test'))).kind).toBe('restart');
-  expect((await restart(successor('b@b'), report('c@c', { clusterId: formatId(7) }))).kind).toBe('restart');
 });

@@ -40,7 +40,13 @@ export async function optionsWith(given: Partial<IdentityOptions>): Promise<Iden
     vi.useRealTimers();
     await rm(dataDir, { recursive: true });
   });
-  const addresses = { peerUrls: [HERE], namedUrls: [], restartUrls: null, hasDynamicAddresses: false };
+  const addresses = {
+    peerUrls: [HERE],
+    namedUrls: [],
+    restartUrls: null,
+    successors: 'recorded' as const,
+    hasDynamicAddresses: false,
+  };
   const timing = { electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
   return { ...addresses, dataDir, advice: DEFAULT_ADVICE, mayJoin: false, ...timing, ...given };
 }

@@ -15,8 +15,15 @@ export async function restoreFounder(
   dataDir: string,
   founder: MemberRecord,
   inherited: Inheritance,
+  sourceClusterId?: string,
 ): Promise<void> {
   const cluster = { members: [founder], memberId: founder.id, clusterId: randomId() };
-  const build = (copy: DataDirectory) => buildMember(copy, chunks, { checkHash: true, inherited }, () => cluster);
+  const build = (copy: DataDirectory) =>
+    buildMember(
+      copy,
+      chunks,
+      { checkHash: true, inherited, ...(sourceClusterId && { sourceClusterId }) },
+      () => cluster,
+    );
   await createMember(dataDir, build).catch(throwAsConfigError);
 }

@@ -6,7 +6,7 @@
  */
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { DataDirectory } from '@understudy/cluster/internal/directory';
+import { type DataDirectory, recordRestore } from '@understudy/cluster/internal/directory';
 import { bootstrapClusterId, formatId, type MemberRecord, randomId } from '@understudy/cluster/internal/tables';
 import type { SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
@@ -40,6 +40,8 @@ export interface RestoreOptions {
   readonly bumpRevision?: number;
   /** For a snapshot that was made from backups. */
   readonly inherited?: Inheritance;
+  /** The cluster whose backups these are, in hexadecimal. Default: the one that the snapshot names. */
+  readonly sourceClusterId?: string;
 }
 
 export interface RestoredMember {
@@ -94,9 +96,9 @@ interface Identity extends NewCluster {
 
 /** Makes the state and the log in an empty folder. */
 export async function buildMember(
-  { state, wal }: DataDirectory,
+  { member, state, wal }: DataDirectory,
   chunks: AsyncIterable<Uint8Array>,
-  options: Pick<RestoreOptions, 'checkHash' | 'bumpRevision' | 'inherited'>,
+  options: Pick<RestoreOptions, 'checkHash' | 'bumpRevision' | 'inherited' | 'sourceClusterId'>,
   clusterOf: (status: SnapshotStatus) => NewCluster,
 ): Promise<NewCluster & { readonly status: SnapshotStatus; readonly revision: number }> {
   const states = await StateDirectory.open(state);
@@ -105,6 +107,7 @@ export async function buildMember(
     const voters = cluster.members.map(({ id }) => id);
     return { ...cluster, meta: { ...START, confState: { ...EMPTY_CONF_STATE, voters } } };
   });
+  await recordRestore(member, options.sourceClusterId ?? status.clusterId);
   await beginLog(wal, first, status.hash);
   return { ...first, status, revision };
 }

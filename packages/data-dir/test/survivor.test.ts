@@ -3,7 +3,6 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { readRecoveredClusters } from '@understudy/cluster/internal/directory';
 import { formatId } from '@understudy/cluster/internal/tables';
 import {
   ConfChangeTransition,
@@ -13,7 +12,6 @@ import {
   encodeConfChange,
 } from '@understudy/raft-core';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
-import { systemDisk } from '@understudy/store';
 import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { findStoppedMember } from '../src/data-directory.js';
@@ -63,7 +61,7 @@ it('becomes a cluster of one', async () => {
 it('remembers the cluster id of each recovery', async () => {
   const recoveries = [await recoverSurvivor(dataDir), await recoverSurvivor(dataDir)];
   const ids = recoveries.map(({ clusterId }) => formatId(clusterId));
-  expect(await readRecoveredClusters(join(dataDir, 'member'), systemDisk)).toEqual(ids);
+  expect(await readFile(join(dataDir, 'member', 'recovered-clusters'), 'utf8')).toBe(ids.join('\n'));
 });
 
 it('gets a new id if its own removal is in its log, and not yet in its state', async () => {

@@ -81,7 +81,8 @@ function restore(command: Command, context: RunContext, flags: RestoreFlags): Pr
       const notes = [...warnings(state, flags), ...lateVoterWarning(chains, state, Date.now())];
       const bump = { from: state.revision, to: state.raisedRevision };
       const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId, bump };
-      const restored = await restoreSnapshot(withProgress(io, state), { ...member, inherited });
+      const sourceClusterId = state.timeline.clusterId;
+      const restored = await restoreSnapshot(withProgress(io, state), { ...member, inherited, sourceClusterId });
       for (const line of [restoredLine(restored, member.dataDir), ...summary(state, flags)])
         lineWriter(io.stdout)(line);
       for (const line of notes) lineWriter(io.stderr)(`Warning: ${line}`);

@@ -99,7 +99,9 @@ export function survivorLines(survivor: Survivor): string[] {
     lines.push(`lost for certain: index ${lastIndex + 1} to ${survivor.acknowledgedIndex}, which this member had`);
   }
   lines.push(`removed: ${removed.length === 0 ? 'nobody' : removed.map(hexId).join(', ')}`);
-  lines.push('the other members must never run again: they would continue as the old cluster');
+  lines.push(
+    'the other members need empty data directories; with their old ones, they refuse to start once they reach this one',
+  );
   return survivor.salvage ? lines.concat(salvageLines(survivor.salvage)) : lines;
 }
 

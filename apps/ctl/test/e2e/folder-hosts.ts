@@ -37,13 +37,17 @@ export class FolderHosts {
     return hosts;
   }
 
-  /** Starts the machines as a cluster of three voters with quick failovers, and writes one key. */
-  async deploy(machines = this.all): Promise<void> {
+  /** Starts the machines as a cluster of so many voters with quick failovers, and writes one key. */
+  async deploy(machines = this.all, voters = 3): Promise<void> {
     for (const n of machines) this.start(n);
     expect(await this.ctl(1, 'bootstrap')).toMatchObject({ code: 0 });
     await this.sees(1, 'put hello world', /OK/);
-    await this.sees(1, 'policy set activeSize=3 failoverAfter=2s stabilizationTime=1s', /activeSize=3/);
-    await this.sees(1, 'status', new RegExp(`3 of 3 voters(.*? (in sync|ready) ){${machines.length}}`, 's'));
+    await this.sees(1, `policy set activeSize=${voters} failoverAfter=2s stabilizationTime=1s`, /activeSize=/);
+    await this.sees(
+      1,
+      'status',
+      new RegExp(`${voters} of ${voters} voters(.*? (in sync|ready) ){${machines.length}}`, 's'),
+    );
   }
 
   pathOn(n: number, ...names: string[]): string {
@@ -112,6 +116,14 @@ export class FolderHosts {
       const { stdout, stderr } = await this.ctl(n, line);
       expect(stdout + stderr).toMatch(pattern);
       return stdout + stderr;
+    });
+  }
+
+  /** Like `sees`, for a `ctl` that has no folder. */
+  async seesWithoutFolder(n: number, line: string, pattern: RegExp): Promise<void> {
+    await waitUntil(`"ctl ${line}" on n${n} prints ${pattern}`, async () => {
+      const { stdout, stderr } = await this.run(n, process.execPath, CTL, ...line.split(' '));
+      expect(stdout + stderr).toMatch(pattern);
     });
   }
 

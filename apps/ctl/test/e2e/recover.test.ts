@@ -84,7 +84,7 @@ it('brings one survivor back with its data, alone, in a cluster that the others 
   expect(await memberCount(survivor)).toBe(1);
   old.process.start();
   expect(await old.process.exited()).toMatchObject({ code: 1 });
-  expect(old.process.output).toContain(`are cluster ${clusterId}`);
+  expect(old.process.output).toContain(`which was replaced: cluster ${clusterId}`);
   await survivor.process.end('SIGKILL');
   await start(survivor);
   expect((await ask(survivor, 'get', 'after', '--print-value-only')).stdout).toBe('it\n');

@@ -4,6 +4,8 @@ import type { Config } from './config.js';
 
 export const ADVICE: Advice = {
   join: 'to let this machine join them, stop it and start it with an empty data directory and --join',
+  joinSuccessor: (url) =>
+    `To join the new cluster, move the data directory away, and start with --join=${url} in place of --initial-cluster or --bootstrap-expect`,
   chooseCluster:
     'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "ctl recover --bump-revision 1000000000" on its member first',
   twoClusters:
@@ -38,6 +40,7 @@ export const ADVICE: Advice = {
 const FOLDER_ADVICE: Advice = {
   ...ADVICE,
   join: 'to let this machine join them, stop it and start it with an empty data directory',
+  joinSuccessor: () => 'To join the new cluster, move the data directory away, and start this machine again',
   notAdmitted:
     'it has a new address, so it connects only to the listed machines, and none of them is a running member. List an address at which a member runs now under "machines", and restart this server. If all machines get new addresses, restart the others too',
   noLeader: () =>

@@ -18,7 +18,14 @@ export function identityOptions(config: Config): IdentityOptions {
     arbiter: embedded,
     advice: adviceFor(config),
     restartUrls: join.length > 0 ? null : otherUrls(config),
+    successors: successorsOf(config),
     heartbeatIntervalMs,
     electionTimeoutMs,
   };
+}
+
+function successorsOf({ embedded, statefulSet, clusterDir }: Config): IdentityOptions['successors'] {
+  // Generations and the cluster record choose between two clusters while the members run.
+  if (embedded || statefulSet) return 'ignored';
+  return clusterDir ? 'trusted' : 'recorded';
 }

@@ -1,16 +1,11 @@
 /**
  * A member that has a log restarts with the identity in it, whatever its configuration says: members are added, removed
- * and moved, while the configuration stays the same. Other clusters that answer are ignored, except one that an
- * operator has recovered in this one's place: the old members must not form a quorum beside it.
+ * and moved, while the configuration stays the same. Other clusters that answer are ignored here: `SuccessorCheck`
+ * looks for one that has taken this one's place.
  */
 
-import { actionFor } from '../identity/actions.js';
-import { relationTo } from '../identity/compare.js';
-import { shareAddress } from '../identity/identity.js';
-import { replacedRefusal } from '../peers/identity-messages.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
-import type { Advice } from '../runtime/advice.js';
 import type { MemberPlan } from './decision.js';
 import { contactsIn } from './existing-cluster.js';
 
@@ -24,13 +19,11 @@ export interface StoredIdentity {
 export type AskMembers = (urls: readonly string[]) => Promise<readonly ClusterReport[]>;
 
 export interface RestartOptions {
-  readonly dataDir: string;
-  readonly advice: Advice;
   /** The machines to ask beside the last known members. Null if a restart must wait for nobody. */
   readonly restartUrls: readonly string[] | null;
 }
 
-/** `known` are the last known members. Throws DirectoryError. */
+/** `known` are the last known members. */
 export async function planRestart(
   ask: AskMembers,
   options: RestartOptions,
@@ -40,13 +33,6 @@ export async function planRestart(
   if (options.restartUrls === null) return restart(stored, []);
   const lastKnown = known.filter(({ id }) => id !== stored.memberId).flatMap(({ peerUrls }) => peerUrls);
   const reports = await ask([...new Set([...options.restartUrls, ...lastKnown])]);
-  const own = { clusterId: formatId(stored.clusterId) };
-  const isAlone = reports.every((report) => relationTo(own, report) !== 'same');
-  for (const report of reports) {
-    const replaced = isAlone && report.members.some(({ peerUrls }) => shareAddress(peerUrls, lastKnown));
-    const action = actionFor(relationTo(own, report), 'resuming', { replaced });
-    if (action === 'refuse') throw replacedRefusal(options, own, report);
-  }
   return restart(stored, reports);
 }
 

@@ -52,9 +52,9 @@ export interface Situations {
     /** The other machine has a leader. This member never had one, and no member that answers has one. */
     readonly onlyLeader: boolean;
   };
-  /** A member has opened its log, and asks its last known peers. */
+  /** A member has opened its log, and asks its last known peers. None of them names a leader of its cluster. */
   readonly resuming: {
-    /** The other cluster has a member at a peer's address, and no member of this cluster answers. */
+    /** The other cluster has a member at a peer's address. */
     readonly replaced: boolean;
   };
   readonly standby: {

@@ -16,8 +16,8 @@ export {
 export type { ForcedCluster } from '../directory/force-new-cluster.js';
 export { type KnownMembers, readKnownMembers } from '../directory/known-members.js';
 export { batchesAfter } from '../directory/log-batches.js';
+export { recordRestore } from '../directory/origin-files.js';
 export { recoverMember, rehearseRecovery } from '../directory/recover-member.js';
-export { readRecoveredClusters } from '../directory/recovered-clusters.js';
 export { createMember } from '../directory/replace-member.js';
 export { readStandbyInfo } from '../directory/standby-info.js';
 export { readAddresses } from '../identity/address-file.js';

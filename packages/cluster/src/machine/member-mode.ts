@@ -193,6 +193,11 @@ export abstract class MemberMode<
     void this.end({ kind: 'closed' });
   }
 
+  /** Ends the machine, because this member must not run. */
+  refuse(cause: Error): void {
+    if (!this.isEnding) void this.#fail(new MemberRejectedError(cause.message, { cause }));
+  }
+
   rejected(why: MemberRejection): void {
     const { id, node, state } = this.member;
     // Nobody else can have removed an only voter, so the answer comes from a fork, which the identity check reports.

@@ -1,10 +1,12 @@
 /** The start of a member, in its one order: directory, decision, log, state, identity, node, services. */
 
 import assert from 'node:assert';
+import { deferred } from '@understudy/waiting';
 import type { WalLevelDeps } from '@understudy/wal-level';
 import type { MemberPlan, StandbyPlan, Wait } from '../bootstrap/decision.js';
 import { hasLog, readDiskState } from '../bootstrap/probe.js';
 import { dataDirectoryOf, finishReplacement, makeDirectory } from '../directory/data-directory.js';
+import { readOrigin } from '../directory/origin-files.js';
 import { StartCheck } from '../member/identity/start-check.js';
 import type { LocalMachine } from '../member/local-machine.js';
 import { closeLog, createLog, type OpenedLog, resumeLog } from '../member/member-log.js';
@@ -43,6 +45,8 @@ export async function openMember<Mode extends MemberMode>(
   try {
     // Even a standby has this folder: it shows that a log can be created, and offline commands find it empty, not missing.
     await makeDirectory(dataDirectoryOf(dataDir).wal, dataDir, disk);
+    // A start may take long, and former voters may ask meanwhile.
+    machine.endpoint.origin = await readOrigin(dataDir, disk);
     const check = await StartCheck.begin(machine);
     if (await hasLog(dataDir, disk)) return await start(machine, host, check, null, rolledBack);
     const decision = activation ?? (await machineHost.newDecider(await readDiskState(dataDir, disk), false)());
@@ -50,6 +54,7 @@ export async function openMember<Mode extends MemberMode>(
     if (decision.kind === 'standby' || decision.kind === 'wait') return decision;
     assert(decision.kind !== 'ask', 'the host has decided without the answers of the other machines');
     const isNew = decision.kind !== 'reopen' && !(await host.restore?.(decision));
+    if (!isNew) machine.endpoint.origin = await readOrigin(dataDir, disk);
     return await start(machine, host, check, isNew ? decision : null, null);
   } catch (error) {
     throw (await host.explain?.(error)) ?? error;
@@ -86,7 +91,8 @@ async function start<Mode extends MemberMode>(
 
     const { address } = check;
     const rejections = new Rejections();
-    const parts = { ...opened, state, address, onRejected: rejections.report };
+    const replaced = deferred<Error>();
+    const parts = { ...opened, state, address, onRejected: rejections.report, onReplaced: replaced.resolve };
     const member = await startMember(machine, host.nodeSettings(state), parts);
     const tasks = new Tasks({ node: member.node, config: machine.options });
     close = () => {
@@ -101,6 +107,7 @@ async function start<Mode extends MemberMode>(
     const identity = { secondLeader: null };
     const mode = host.serve({ machine, member, tasks, identity, address, rejections, logProgress: () => syncs });
     await mode.open();
+    void replaced.promise.then((error) => mode.refuse(error));
     return mode;
   } catch (error) {
     // The first error is the cause; one from closing must not replace it.

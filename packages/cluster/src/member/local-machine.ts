@@ -6,9 +6,19 @@ import type { SetAsideData } from '../identity/set-aside-data.js';
 import type { SurveyLoop } from '../identity/survey-loop.js';
 import type { Dial } from '../net/dial.js';
 import type { PeerEndpoint } from '../peers/peer-endpoint.js';
+import type { Advice } from '../runtime/advice.js';
 import type { Logger } from '../runtime/logger.js';
 
 export interface IdentityOptions extends RestartOptions {
+  readonly dataDir: string;
+  readonly advice: Advice;
+  /**
+   * Which recovered or restored cluster keeps a member from restarting.
+   * `recorded`: one that was made from this cluster's data, and has a member at the address of a last known peer.
+   * `trusted`: also one at a named address, or from other data. Only this cluster's machines pass the peer port's TLS.
+   * `ignored`: none, since the host settles that in another way.
+   */
+  readonly successors: 'recorded' | 'trusted' | 'ignored';
   readonly peerUrls: readonly string[];
   /** The other machines that the configuration names, by peer URLs or client URLs. */
   readonly namedUrls: readonly string[];

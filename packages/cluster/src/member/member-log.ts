@@ -12,6 +12,7 @@ import { findCluster } from '../peers/discovery.js';
 import { findRollbackInReports, markVoteLost } from '../peers/incarnation.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport } from '../records/member-view.js';
+import { SuccessorCheck } from './identity/successor-check.js';
 import type { LocalMachine } from './local-machine.js';
 
 export interface OpenedLog {
@@ -20,6 +21,8 @@ export interface OpenedLog {
   readonly known: KnownMembers;
   /** A machine of its cluster reports a configuration without this member: it was removed, or is not there yet. */
   readonly isUnlisted: boolean;
+  /** Set if the member must look for a successor of its cluster before it votes. */
+  readonly successorCheck?: SuccessorCheck | null;
 }
 
 /**
@@ -27,11 +30,12 @@ export interface OpenedLog {
  * DirectoryError; the caller then closes the log.
  */
 export async function resumeLog(
-  { options, disk, logger, dials }: LocalMachine,
+  machine: LocalMachine,
   log: WalLevel,
   rolledBack: string | null,
   checkListed: () => Promise<void> | undefined,
 ): Promise<OpenedLog> {
+  const { options, disk, logger, dials } = machine;
   const last = await readKnownMembers(dataDirectoryOf(options.dataDir).member, disk);
   const own = { clusterId: formatId(log.identity.clusterId), founders: last?.founders ?? {} };
   let reports: readonly ClusterReport[] = [];
@@ -39,9 +43,11 @@ export async function resumeLog(
     // A second bootstrap has the same ids: nothing that it says is about this member.
     const found = await findCluster(urls, dials().peer);
     reports = found.filter((report) => relationTo(own, report) === 'same');
-    return found.filter((report) => relationTo(own, report) !== 'foreign');
+    return reports;
   };
-  const plan = await planRestart(askOwnCluster, options, log.identity, last?.members);
+  const planned = planRestart(askOwnCluster, options, log.identity, last?.members);
+  const successorCheck = await SuccessorCheck.begin(machine, log, last, planned);
+  const plan = await planned;
   const unlisted = isUnlisted(log.identity, reports);
   if (!unlisted) await checkListed();
   const forgotten = rolledBack ?? findRollbackInReports(log.identity, reports);
@@ -51,7 +57,7 @@ export async function resumeLog(
   // A crash may have come between the creation of the log and its first entries.
   const bootstrap = log.recovering === null ? (last?.bootstrap ?? []) : [];
   const resumed = { ...plan, contacts, bootstrap, founders: own.founders };
-  return { log, known, isUnlisted: unlisted, plan: resumed };
+  return { log, known, isUnlisted: unlisted, plan: resumed, successorCheck };
 }
 
 export async function createLog(

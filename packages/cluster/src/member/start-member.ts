@@ -60,6 +60,8 @@ export interface NodeSettings extends TransportSettings {
 interface MemberParts<State> extends OpenedLog, Pick<TransportSource, 'onRejected'> {
   readonly state: State;
   readonly address: OwnAddress;
+  /** The member has found a successor of its cluster, and must end with this error. */
+  readonly onReplaced: (error: Error) => void;
 }
 
 /** Takes over log and state, unless it rejects. */
@@ -69,7 +71,7 @@ export async function startMember<State extends HostState>(
   parts: MemberParts<State>,
 ): Promise<ClusterMember<State>> {
   const { logger, disk, options } = machine;
-  const { log, plan, state, address } = parts;
+  const { log, plan, state, address, successorCheck } = parts;
   const { memberId: id, clusterId, formerClusterId, directoryId } = log.identity;
   const folder = dataDirectoryOf(options.dataDir).member;
   const recoveredClusterIds = formerClusterId === 0 ? [] : await readRecoveredClusters(folder, disk);
@@ -80,7 +82,12 @@ export async function startMember<State extends HostState>(
   });
   let answerPeer: PeerCallHandler = () => Promise.reject(new Error('this member is still starting'));
   const node: RaftNode = await RaftNode.start(
-    { log, transport, stateMachine: state, logger: libraryLogger(logger) },
+    {
+      log,
+      transport: successorCheck?.guard(transport, parts.onReplaced) ?? transport,
+      stateMachine: state,
+      logger: libraryLogger(logger),
+    },
     {
       ...settings.nodeOptions,
       id,
@@ -91,6 +98,7 @@ export async function startMember<State extends HostState>(
       validateConfChange: (change) => refuseChange(change, state),
     },
   );
+  successorCheck?.follow(node);
   const knownFile = new KnownMembersFile(
     folder,
     (err) => logger.warn({ err }, 'could not write the file of known members'),

@@ -1,5 +1,6 @@
 /** What an operator reads if a machine and the cluster that answers do not belong together, and the ways out. Pure. */
 
+import type { Successor } from '../directory/replaced-mark.js';
 import { type Relation, relationTo } from '../identity/compare.js';
 import type { OwnCluster } from '../identity/identity.js';
 import type { ClusterReport } from '../records/member-view.js';
@@ -58,9 +59,16 @@ export function moveRefusal(directory: Directory, memberId: string, move: Move, 
   );
 }
 
-export function replacedRefusal({ dataDir, advice }: Place, own: OwnCluster, report: ClusterReport): DirectoryError {
-  const finding = describeOther(own, report);
-  return new DirectoryError(`${dataDir}: ${finding}; ${advice.join}`, { finding });
+export function replacedRefusal(
+  { dataDir, advice }: Place,
+  own: OwnCluster,
+  { clusterId, url }: Successor,
+  markPath: string,
+): DirectoryError {
+  return refusal(
+    `${dataDir} belongs to cluster ${own.clusterId}, which was replaced: cluster ${clusterId} was recovered or restored without this machine, and has answered at ${url}`,
+    `This member keeps its data and does not run, so that only one of the two accepts writes. ${advice.joinSuccessor(url)}. To go back to the old cluster instead, and give up the writes of the new one, stop all machines of the new one, delete ${markPath} on each old member, and start those`,
+  );
 }
 
 export function standbyMoveRefusal({ dataDir, advice }: Place, clusterId: string, move: Move): DirectoryError {

@@ -3,6 +3,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import type { ClusterReport } from '../records/member-view.js';
+import { type Origin, originHeaders } from '../records/origin.js';
 import { type ClusterMemory, machineHeaders, memoryHeaders, peerUrlIn } from './cluster-memory.js';
 import { CALLER_HEADER } from './discovery.js';
 import { answerForSecret, SECRET_HEADER } from './secret-comparison.js';
@@ -18,6 +19,8 @@ export class PeerEndpoint<Backend extends EndpointMember = EndpointMember> {
   advertisedUrl: string | undefined;
   /** The last machine that has announced its peer URL, with the address from which it has called. */
   caller: { readonly url: string; readonly address: string; readonly atMs: number } | null = null;
+  /** Set while a member that was recovered or restored starts or runs; each answer names it. */
+  origin: Origin | null = null;
   /** This machine's cluster secrets, with which callers compare theirs. */
   readonly #secrets: readonly Uint8Array[];
   /** At most one of the two is set. */
@@ -51,6 +54,7 @@ export class PeerEndpoint<Backend extends EndpointMember = EndpointMember> {
   }
 
   standBy(memory: () => ClusterMemory): void {
+    this.origin = null;
     this.#backend = null;
     this.#memory = memory;
   }
@@ -69,6 +73,7 @@ export class PeerEndpoint<Backend extends EndpointMember = EndpointMember> {
     const question = socket instanceof TLSSocket && socket.authorized ? undefined : headers[SECRET_HEADER]?.toString();
     const own: Record<string, string> = {
       ...(this.advertisedUrl ? machineHeaders({ peerUrl: this.advertisedUrl, memberId: this.#backend?.memberId }) : {}),
+      ...(this.origin && originHeaders(this.origin)),
       ...(this.#memory && memoryHeaders(this.#memory())),
       ...(question !== undefined && { [SECRET_HEADER]: answerForSecret(this.#secrets, question) }),
     };

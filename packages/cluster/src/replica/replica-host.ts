@@ -45,6 +45,7 @@ export function replicaHost<State extends ReplicaState>(
       electionTimeoutMs,
       namedUrls,
       restartUrls: namedUrls,
+      successors: 'recorded',
       peerUrls: [url],
       mayJoin: true,
       hasDynamicAddresses: false,

@@ -5,6 +5,9 @@
 export const DEFAULT_ADVICE = {
   /** Another cluster has replaced that of this machine. */
   join: 'to let this machine join them, stop it and start it with an empty directory',
+  /** The same, for a member that does not start. A member of that cluster is at `url`. */
+  joinSuccessor: (url: string): string =>
+    `To join the new cluster, move the directory away, and start with ${url} in peers`,
   /** An unrelated cluster answers, and this machine may have the only copy of its own. */
   chooseCluster:
     'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty directories',

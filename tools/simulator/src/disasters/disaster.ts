@@ -55,11 +55,15 @@ export class Disaster {
       machine.start();
     }
     probes.start();
-    await scene.follow((await scene.read(scene.founders)).identity, fleet.machines);
+    const { identity } = await scene.read(scene.founders);
+    scene.firstClusterId = identity.clusterId;
+    await scene.follow(identity, fleet.machines);
     await scene.write();
     await scene.wait(500, 2_000);
     const injector = new Injector(fleet, { disturbed: () => {} });
     for (const fault of faults) {
+      const endMs = fleet.clock.now + fault.at + ('ms' in fault ? fault.ms : 0);
+      scene.faultsEndAtMs = Math.max(scene.faultsEndAtMs, endMs);
       fleet.clock.after(fault.at, () => {
         tell(JSON.stringify(fault));
         injector.inject(fault as Mishap);

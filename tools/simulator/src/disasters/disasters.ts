@@ -124,9 +124,41 @@ async function recoveredAlone(scene: Scene): Promise<void> {
   await scene.recover(survivor);
   await scene.start([survivor]);
   await scene.follow(await scene.serve([survivor], keys), standbys);
-  await scene.start(lost);
-  await scene.wait(...SETTLE_MS);
+  if (scene.random.chance(0.75)) await returnWithinReach(scene, lost, survivor);
+  else {
+    await scene.start(lost);
+    await scene.wait(...SETTLE_MS);
+  }
   await scene.regroup([survivor]);
+}
+
+/** The guide's restore, on one machine. The others were switched off, and come back with their data. */
+async function restoredAlone(scene: Scene): Promise<void> {
+  const [one, ...lost] = scene.random.shuffled(scene.founders) as [Machine, ...Machine[]];
+  const backup = await scene.backUp();
+  const isMember = one.peer !== null;
+  scene.stop(scene.fleet.machines);
+  await scene.restoreAlone(one, backup);
+  await scene.start([one]);
+  await scene.serve([one], backup.keys);
+  // Without a cluster folder, a cluster on a machine that was no member counts as a copy.
+  if (isMember) await returnWithinReach(scene, lost, one);
+  await scene.regroup([one]);
+}
+
+/** The network of the former voters may come up after their start, and the successor may then be down for a while. */
+async function returnWithinReach(scene: Scene, lost: readonly Machine[], successor: Machine): Promise<void> {
+  const { fleet, random } = scene;
+  await scene.outlastFaults();
+  const isLate = random.chance(0.5);
+  for (const machine of isLate ? lost : []) fleet.cutOff([machine]);
+  await scene.start(lost);
+  if (isLate) await scene.wait(1_000, 6_000);
+  fleet.net.heal();
+  await scene.expectNoRevival(lost, ...SETTLE_MS);
+  scene.stop([successor]);
+  await scene.expectNoRevival(lost, ...SETTLE_MS);
+  await scene.start([successor]);
 }
 
 async function restoreAll(scene: Scene, backup: Backup): Promise<void> {
@@ -142,7 +174,7 @@ export const DISASTERS = {
   'all-wiped': allWiped,
   'wiped-in-turn': wipedInTurn,
   'restored-on-all': restoredOnAll,
-  'restored-on-one': restoredOnOne,
+  'restored-on-one': (scene: Scene) => scene.random.pick([restoredOnOne, restoredAlone])(scene),
   'restored-from-different-files': restoredFromDifferentFiles,
   'restored-twice': restoredTwice,
   recovered: recoveredAlone,

@@ -26,6 +26,9 @@ export class Scene {
   /** The machines that founded the first cluster. */
   readonly founders: readonly Machine[];
   readonly spares: readonly Machine[];
+  firstClusterId = 0;
+  /** When the last fault beside the disaster is over. */
+  faultsEndAtMs = 0;
   /** The flags of every restore. */
   private readonly newCluster: NewCluster;
 
@@ -53,6 +56,20 @@ export class Scene {
   async wait(leastMs: number, mostMs: number): Promise<void> {
     await this.fleet.run(this.random.between(leastMs, mostMs));
     if (this.probes.violation !== null) throw this.probes.violation;
+  }
+
+  outlastFaults(): Promise<void> {
+    const leftMs = Math.max(this.faultsEndAtMs - this.fleet.clock.now, 0);
+    return this.wait(leftMs, leftMs + 1_000);
+  }
+
+  /** For a random time, none of these machines has a leader in the first cluster. */
+  async expectNoRevival(machines: readonly Machine[], leastMs: number, mostMs: number): Promise<void> {
+    for (let leftMs = this.random.between(leastMs, mostMs); leftMs > 0; leftMs -= LOOK_MS) {
+      await this.wait(LOOK_MS, LOOK_MS);
+      const led = machines.filter(({ peer }) => peer?.clusterId === this.firstClusterId && peer.node.leader !== 0);
+      if (led.length > 0) throw new Violation('no-revival', `${names(led)} have a leader in the replaced cluster`);
+    }
   }
 
   stop(machines: readonly Machine[]): void {
@@ -90,6 +107,13 @@ export class Scene {
   async restore(machine: Machine, { file }: Backup): Promise<void> {
     this.tell(`${machine.name} is restored from a file of ${file.length} bytes`);
     machine.wipe(await restored(machine, file, this.newCluster));
+  }
+
+  /** As the only member. The machine does not run afterwards. */
+  async restoreAlone(machine: Machine, { file }: Backup): Promise<void> {
+    this.tell(`${machine.name} is restored as a cluster of one`);
+    const cluster = { ...this.newCluster, initialCluster: `${machine.name}=${machine.config.advertisePeerUrls}` };
+    machine.wipe(await restored(machine, file, cluster));
   }
 
   /** The machine does not run afterwards. */

@@ -56,8 +56,8 @@ const OPERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     edits: [
       {
         file: 'packages/cluster/src/member/member-log.ts',
-        find: "relationTo(own, report) !== 'foreign'",
-        replace: 'true',
+        find: 'return reports;',
+        replace: 'return found;',
       },
       {
         file: 'packages/cluster/src/bootstrap/restart.ts',

@@ -45,6 +45,28 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
     ],
   },
   {
+    name: 'votes-before-asking',
+    mistake: 'former voters whose network comes up late revive a cluster that was replaced',
+    edits: [
+      {
+        file: 'packages/cluster/src/member/identity/held-votes.ts',
+        find: 'held === null && check.isNeeded()',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'successor-forgotten',
+    mistake: 'former voters revive their cluster while its successor restarts',
+    edits: [
+      {
+        file: 'packages/cluster/src/directory/replaced-mark.ts',
+        find: 'markedId === this.#clusterId',
+        replace: 'false',
+      },
+    ],
+  },
+  {
     name: 'renewal-without-quorum',
     mistake: 'a leader that wakes from a pause confirms the renewal of a lease that it no longer controls',
     edits: [{ file: `${SERVER}/lease/renew-batch.ts`, find: 'await member.node.commitBarrier();', replace: '' }],

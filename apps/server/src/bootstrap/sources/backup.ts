@@ -50,11 +50,8 @@ export async function bootstrapFromBackup(
   const policy = initialPolicy(restore.policy, config.policySettings, plan.bootstrap.length);
   try {
     for (const warning of warnings) logger.warn(warning);
-    await restoreFounder(restore.snapshot(), dataDir, own, {
-      policy,
-      restoredFrom: timeline.ownerId,
-      bump: { from: revision, to: raisedRevision },
-    });
+    const inherited = { policy, restoredFrom: timeline.ownerId, bump: { from: revision, to: raisedRevision } };
+    await restoreFounder(restore.snapshot(), dataDir, own, inherited, timeline.clusterId);
   } finally {
     await restore.close();
   }

@@ -3,6 +3,7 @@
 import { promisify } from 'node:util';
 import { type ConfState, decodeConfChange, isConfChange, nextConfState } from '@understudy/raft-core';
 import type { DirectoryIdentity, WalLevel } from '@understudy/wal-level';
+import type { KnownMembers } from '../../directory/known-members.js';
 import type { History, OwnIdentity } from '../../identity/identity.js';
 import type { InitialDirectories } from '../../identity/initial-directories.js';
 import { formatId, parseId } from '../../records/member-id.js';
@@ -64,4 +65,13 @@ export async function votesAlone(log: WalLevel, state: Pick<MemberState, 'applie
     next += entries.length;
   }
   return confState.voters.length === 1;
+}
+
+export function isOnlyVoterIn({ self, members }: KnownMembers): boolean {
+  return members.every(({ id, voter }) => voter === (id === self));
+}
+
+/** The first entries are of term 1; every leader has a higher one. A restored log begins after entry 1. */
+export function hasOnlyFirstEntries(log: WalLevel): boolean {
+  return log.recovering === null && log.firstIndex() === 1 && log.term(log.lastIndex()) === 1;
 }

@@ -16,7 +16,7 @@ import type { ClusterReport } from '../../records/member-view.js';
 import type { Dials, IdentityOptions } from '../local-machine.js';
 import { AddressPublisher, type AddressPublisherDeps } from './address-publisher.js';
 import { ConflictReports, type ConflictReportsDeps } from './conflict-reports.js';
-import { historyOf, isOnlyVoter, ownIdentity } from './own-identity.js';
+import { hasOnlyFirstEntries, historyOf, isOnlyVoter, ownIdentity } from './own-identity.js';
 import { compareAll, type Finding, factsOf, invites, type Sighting, surveyMachines } from './sightings.js';
 import { standbyUrls } from './start-check.js';
 
@@ -218,10 +218,8 @@ export class RunningCheck implements Check {
     if (unaware.length > 0) member.meet(unaware.flatMap(contactsIn));
   }
 
-  /** The first entries are of term 1; every leader has a higher one. A restored log begins after entry 1. */
   get #neverHadLeader(): boolean {
-    const { log } = this.#deps.member;
-    return this.#isAlone && log.recovering === null && log.firstIndex() === 1 && log.term(log.lastIndex()) === 1;
+    return this.#isAlone && hasOnlyFirstEntries(this.#deps.member.log);
   }
 }
 

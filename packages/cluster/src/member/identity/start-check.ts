@@ -17,7 +17,7 @@ import { copyRefusal, moveRefusal } from '../../peers/identity-messages.js';
 import type { MemberState } from '../../tables/member-state.js';
 import type { Dials, IdentityOptions, LocalMachine } from '../local-machine.js';
 import { OwnAddress } from './own-address.js';
-import { historyOf, ownIdentity, votesAlone } from './own-identity.js';
+import { historyOf, isOnlyVoterIn, ownIdentity, votesAlone } from './own-identity.js';
 import { compareAll, type Finding, factsOf, invites, type Sighting, surveyMachines } from './sightings.js';
 
 /** Any standby points to the members, so a few are enough. */
@@ -141,8 +141,4 @@ async function isLocked(wal: string, disk: Disk): Promise<boolean> {
 
 function ownUrlsIn({ self, members }: KnownMembers): readonly string[] {
   return members.find(({ id }) => id === self)?.peerUrls ?? [];
-}
-
-function isOnlyVoterIn({ self, members }: KnownMembers): boolean {
-  return members.every(({ id, voter }) => voter === (id === self));
 }
