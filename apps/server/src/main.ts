@@ -8,6 +8,7 @@ import { ConfigError } from '@understudy/data-dir';
 import { refuseRunningRestore } from '@understudy/data-dir/internal';
 import { CHECK_FAILED } from '@understudy/data-dir/internal/cluster-dir';
 import { refuseForgottenFolder } from './bootstrap/cluster-dir-checks.js';
+import { refuseOpenCopy } from './bootstrap/drill-checks.js';
 import { refuseNestedData } from './bootstrap/nested-data.js';
 import { checkSettings } from './check-settings.js';
 import { type ParsedCommandLine, type ParsedFlags, parseOwnCommandLine } from './config/command-line.js';
@@ -56,6 +57,7 @@ async function run(parsed: RunCommand, { onStopSignal, onStarted }: Launcher): P
   const config = resolveConfig(parsed.flags, terminal, await awaitOwnHost(parsed.flags, terminal));
   await refuseForgottenData(parsed.etcdVariables, config);
   await refuseForgottenFolder(config);
+  await refuseOpenCopy(config, parsed.flags.text('backup-key-file'));
   await refuseRunningRestore(config.dataDir);
   await refuseNestedData(config.dataDir);
   const logger = createLogger(config.name, config.logLevel, config.logFormat, config.logOutputs);

@@ -74,7 +74,11 @@ export async function resolveStart(all: StartOptions): Promise<{ readonly logger
 
 function withClusterDir(options: ServerOptions): ServerOptions {
   if (options.clusterDir === undefined) return options;
-  const parsed = parseCommandLine([`--cluster-dir=${options.clusterDir}`], {}, '');
+  const parsed = parseCommandLine(
+    [`--cluster-dir=${options.clusterDir}`, ...(options.drill ? ['--drill'] : [])],
+    {},
+    '',
+  );
   return parsed.kind === 'run' ? { ...optionsOfFlags(parsed.flags), ...options } : options;
 }
 

@@ -5,6 +5,7 @@ import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
 import { openFirstStart } from './bootstrap/bootstrap-route.js';
 import { admitToClusterDir, explainWaiting, refuseOtherData } from './bootstrap/cluster-dir-checks.js';
+import { admitDrill, refuseMixedDrill } from './bootstrap/drill-checks.js';
 import type { Config } from './config/config.js';
 import { withOptionNames } from './config/option-names.js';
 import { type Environment, systemEnvironment } from './environment.js';
@@ -59,7 +60,8 @@ export async function startServer(first: StartOptions | ServerDeps, given?: Conf
 /** If it fails, nothing is left open. */
 async function openServer(deps: ServerDeps, given: Config): Promise<RunningServer> {
   const { logger, environment: unconfined = systemEnvironment, routes, replicaSet, generations, onMode } = deps;
-  const { statefulSet: pod, peerTls, clusterDir } = given;
+  const { statefulSet: pod, peerTls, drill } = given;
+  const clusterDir = drill ? undefined : given.clusterDir;
   const environment = pod ? confineToNamespace(unconfined, pod) : unconfined;
   let ports: Ports | undefined;
   let server: Server | undefined;
@@ -72,10 +74,12 @@ async function openServer(deps: ServerDeps, given: Config): Promise<RunningServe
     if (folder) ports.peer.onMembersRequest(folder.onMembersRequest);
     // Checked before a port answers, so that no other machine takes this process for a member.
     await refuseEtcdDirectory(given.dataDir, environment.disk);
+    await refuseMixedDrill(given, environment.disk);
     if (clusterDir) await refuseOtherData(given, environment.disk);
     if (pod) await refuseCopy(environment, pod, given.dataDir);
     if (pod && peerTls?.trustedCaFile) await checkCertificateName(logger, pod, peerTls.certFile);
     const config = { ...(await ports.listen()), embedded: generations && { autoRecover: generations.isAutomatic } };
+    if (drill) await admitDrill(config, logger, environment.disk);
     if (clusterDir) await admitToClusterDir(config, ports.peer, environment.disk);
     const attach = async (host: AttachmentHost, discovered: Config): Promise<Attachment[]> => [
       ...(generations ? [await Generations.attach(host, discovered, generations)] : []),

@@ -58,11 +58,10 @@ function withoutFolder(commands: string, start: string): string {
     .replace(/^sudo ctl .* service install --zone (.)/m, (_, zone) => (zone === 'a' ? own : joining))
     .replace(/sudo (-u understudy )?| -o understudy|--cluster-dir \S+ (\\\n +)?/g, '')
     .replaceAll(DATA_DIR, () => '$(hostname).understudy')
-    .replace('/var/tmp/', '')
+    .replace('--endpoints 127', '--endpoints http://127')
     .replace(/ \\\n +(?=--bump)/, ' ')
     .replace(/^ctl backup (list|verify|restore)/gm, `$& ${BACKUP_FLAGS}`)
-    .replace(/^ctl \w+ restore.*/m, `$& --name n1 --initial-advertise-peer-urls ${peer} --initial-cluster n1=${peer}`)
-    .replace('/etc/understudy/cluster/backup.key', 'backup.key');
+    .replace(/^ctl \w+ restore.*/m, `$& --name n1 --initial-advertise-peer-urls ${peer} --initial-cluster n1=${peer}`);
 }
 
 const PLAIN: Setup = {
@@ -237,7 +236,8 @@ describeManual('upgrades and recovery', () => {
         await operator.follow(check(), { varies: [/\| +\d+( to \d+)? (?=\|)/] });
 
         const drill = readFor(setup, 'backup.md', 'Run a restore drill');
-        await operator.follow(drill());
+        const start = drill();
+        await operator.follow(setup === FOLDER ? start : read('reference/own-setup.md', 'Run a restore drill')());
         await operator.follow(drill());
 
         await loseTwoVoters(operator, setup);

@@ -40,14 +40,14 @@ interface FirstStartParts {
   readonly onMembersRequest: MembersListener;
 }
 
-/** Undefined without a cluster folder. */
+/** Undefined without a cluster folder, and in a drill. */
 export function openFirstStart(
   environment: Environment,
   config: Config,
   machine: MachineState,
 ): FirstStartParts | undefined {
   const { clusterDir } = config;
-  if (clusterDir === undefined) return undefined;
+  if (clusterDir === undefined || config.drill) return undefined;
   const deps = { disk: environment.disk, findBackups: () => findBackups(environment, config) };
   const firstStart = new FirstStart(deps, { ...config, clusterDir });
   return {

@@ -55,7 +55,7 @@ export async function refuseForgottenFolder({ dataDir, clusterDir, peerTls }: Co
   if (!(await hasJoined(dataDir, systemDisk))) return;
   throw ConfigError.forFlag(
     'cluster-dir',
-    `the flag is missing, but ${dataDir} belongs to a cluster that runs from a folder; give that folder, or your own certificates. A test copy must not get the folder, or it writes to the original's backups: restore a backup instead, as in the manual's restore drill`,
+    `the flag is missing, but ${dataDir} belongs to a cluster that runs from a folder; give that folder, or your own certificates. For a test copy, restore a backup into an empty directory with --drill`,
   );
 }
 

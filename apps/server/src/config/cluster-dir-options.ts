@@ -54,13 +54,13 @@ export function clusterDirOptions(
   if (given.statefulset) throw conflictError('cluster-dir', 'statefulset');
   const [caFile, caKeyFile] = [resolve(folder, CLUSTER_FILES.caCert), resolve(folder, CLUSTER_FILES.caKey)];
   const listed = listedUrls(given);
-  const voters = Math.min(listed.length, MAX_VOTERS);
+  const voters = given.drill ? 1 : Math.min(listed.length, MAX_VOTERS);
   const ownUrl = givenPeerUrl(given) ?? `https://${ownHost ?? 'localhost'}:${PEER_PORT}`;
   const hasOwnPeers = given.join ?? given.initialCluster ?? given.discoverySrv ?? given.discoveryToken;
   const options: ServerOptions = {
     name: machineName(),
-    ...urlsAt(ownUrl, given),
-    ...(!hasOwnPeers && { join: listed, ...(listed.includes(ownUrl) && { bootstrapExpect: voters }) }),
+    ...(!given.drill && urlsAt(ownUrl, given)),
+    ...(!hasOwnPeers && !given.drill && { join: listed, ...(listed.includes(ownUrl) && { bootstrapExpect: voters }) }),
     ...(!given.certFile && !given.keyFile && { certFile: caFile, keyFile: caKeyFile }),
     ...(!given.peerCertFile && !given.peerKeyFile && { peerCertFile: caFile, peerKeyFile: caKeyFile }),
     peerTrustedCaFile: caFile,

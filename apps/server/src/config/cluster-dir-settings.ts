@@ -4,6 +4,7 @@ import { ConfigError } from '@understudy/data-dir';
 import { CLUSTER_FILES } from '@understudy/data-dir/internal/cluster-dir';
 import { readKeyPair, readSecretFile } from '@understudy/text-files';
 import { addFromFile } from './config-file.js';
+import { isSettingOfDrill } from './drill-options.js';
 import type { FlagValue } from './flags/flag.js';
 import { flagOf } from './flags/flag-names.js';
 
@@ -19,10 +20,13 @@ export function addFromClusterDir(folder: string, given: Map<string, FlagValue>)
     // `ctl init` writes the token last, so a file that was cut short is noticed.
     const missing = ['machines', 'initial-cluster-token'].find((name) => !values.has(name));
     if (missing !== undefined) throw new Error(`${file} lacks the setting "${missing}"`);
+    if (values.has('drill')) throw ConfigError.forFlag('config-file', `${file}: "drill" is a flag of one start`);
     readKeyPair(join(folder, CLUSTER_FILES.caCert), join(folder, CLUSTER_FILES.caKey));
     // An empty flag, as from an unset shell variable, must not switch a protection off.
-    for (const [name, value] of values)
+    for (const [name, value] of values) {
+      if (given.get('drill') === true && !isSettingOfDrill(name)) continue;
       if ((given.get(name) ?? '') === '') given.set(name, located(folder, name, value));
+    }
     return ignored;
   } catch (error) {
     const { option, detail, message } = error as ConfigError;

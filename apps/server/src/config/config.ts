@@ -14,6 +14,7 @@ import type { ParsedFlags } from './command-line.js';
 import { DEFAULTS, flagSettings, type Warn, withDefaults } from './defaults.js';
 import { type DiscoveredHosts, NO_HOSTS } from './discovered-hosts.js';
 import { type DiscoveryConfig, discoveryFlags } from './discovery-flags.js';
+import { drillOptions } from './drill-options.js';
 import { CombinationError } from './flag-errors.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { FlagSettings } from './flag-settings.js';
@@ -112,7 +113,10 @@ interface ResolveContext {
 
 /** Fills in the defaults, and checks the options against each other. `given` has passed `checkOptions`. */
 export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: ResolveContext): Config {
-  const { options: withFolder, ...folder } = clusterDirOptions(given, hosts.ownHost);
+  const { options: withFolder, ...folder } = clusterDirOptions(
+    given.drill ? drillOptions(given) : given,
+    hosts.ownHost,
+  );
   const { statefulSet, options: expanded } = podOptions(withFolder);
   const options = withDefaults(expanded);
   const { name, role, heartbeatIntervalMs, electionTimeoutMs, snapshotCount } = options;

@@ -60,7 +60,7 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
 export async function findOwnHost(options: ServerOptions, wait: WaitOptions): Promise<DiscoveredHosts> {
   const { onWait, disk = systemDisk } = wait;
   const hasPeerUrl = givenPeerUrl(options) !== undefined;
-  if ((options.clusterDir ?? options.join ?? options.discoverySrv) === undefined) return NO_HOSTS;
+  if (options.drill || (options.clusterDir ?? options.join ?? options.discoverySrv) === undefined) return NO_HOSTS;
   if (hasPeerUrl && options.clusterDir !== undefined) return NO_HOSTS;
   if (hasPeerUrl && options.listenClientUrls !== undefined) {
     const [first] = urlsOf(options.join, 'join') ?? [];

@@ -8,6 +8,7 @@ export interface FlagSettings {
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   readonly warningUnaryRequestDurationMs: number;
   readonly warningApplyDurationMs: number;
+  readonly drill: boolean;
   readonly initialClusterState: 'new' | 'existing';
   readonly awaitMigration: boolean;
   readonly forceNewCluster: boolean;
@@ -50,6 +51,7 @@ export type DefaultedOption =
   | 'logOutputs'
   | 'warningUnaryRequestDurationMs'
   | 'warningApplyDurationMs'
+  | 'drill'
   | 'certLifetimeMs'
   | 'initialClusterState'
   | 'initialClusterToken'

@@ -7,6 +7,7 @@ const INDENT = ' '.repeat(6);
 export const INTRODUCTION = `Examples:
   understudy                          # a cluster of one, at localhost:2379
   understudy --cluster-dir=cluster    # a production machine; see "ctl init"
+  understudy --cluster-dir=cluster --drill    # a test copy of its backups
   understudy --config-file=n1.yaml    # flags from a file
   understudy --name=n2 --join=http://localhost:2379 \\
     --listen-client-urls=http://localhost:22379 \\

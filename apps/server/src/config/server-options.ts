@@ -52,6 +52,11 @@ export interface ServerOptions {
    */
   readonly clusterDir?: string;
   /**
+   * With clusterDir, serve a copy of the newest backup on 127.0.0.1, with the folder's TLS and login; it calls no
+   * machine of the folder, and writes no backups. Default: false.
+   */
+  readonly drill?: boolean;
+  /**
    * With clusterDir, the host names or addresses of the machines that bootstrap the cluster, and through which the
    * others find it.
    */

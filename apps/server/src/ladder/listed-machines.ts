@@ -19,11 +19,11 @@ export interface ListedMachines {
 
 type Deps = Pick<FeatureContext, 'member' | 'opened' | 'tasks'> & Pick<Ports, 'peerPort'>;
 
-/** Undefined without a cluster folder. */
+/** Undefined without a cluster folder, and in a drill. */
 export function callListedMachines(deps: Deps, registrar: Registrar): ListedMachines | undefined {
   const { member, tasks, peerPort } = deps;
-  const { clusterDir, name, join, advertisePeerUrls } = member.config;
-  if (clusterDir === undefined) return undefined;
+  const { clusterDir, drill, name, join, advertisePeerUrls } = member.config;
+  if (clusterDir === undefined || drill) return undefined;
   const list = new MachineList(clusterDir.file);
   const caller = { name, peerUrl: advertisePeerUrls[0] ?? '', clusterId: formatId(member.clusterId), isStandby: false };
   /** It only grows, since other copies of the folder may still have an earlier list. */

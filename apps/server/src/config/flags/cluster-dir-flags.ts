@@ -13,6 +13,14 @@ export const CLUSTER_DIR_FLAGS: FlagGroup = {
       help: 'the folder that "ctl init" has made, from which this machine gets its settings and issues its certificate; all other settings take precedence',
     },
     {
+      name: 'drill',
+      kind: 'boolean',
+      value: 'bool',
+      own: true,
+      default: false,
+      help: "with --cluster-dir, serve a copy of the newest backup on 127.0.0.1, with the folder's TLS and login; it calls no machine of the folder, and writes no backups",
+    },
+    {
       name: 'machines',
       kind: 'list',
       value: 'hosts',
