@@ -13,7 +13,7 @@ groups:
           description: No target reports that it is the leader.
           action: >-
             Run "ctl status", which also works without a quorum, and start or reconnect the voters that it misses.
-            If most voters are lost for ever, recover from a survivor with "ctl recover --bump-revision 1000000000".
+            If most voters are lost for ever, recover from a survivor with "ctl recover".
 
       - alert: UnderstudyAllTargetsGone
         # A Pending or deleted pod is no target, so it has no "up" of 0.

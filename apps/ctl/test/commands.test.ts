@@ -603,9 +603,8 @@ it.each([
 });
 
 it.each([
-  [['--bump-revision=5'], /--mark-compacted go together/],
-  [['--mark-compacted'], /--mark-compacted go together/],
-  [['--mark-compacted', '--bump-revision=-5'], /cannot go up by -5/],
+  [['--mark-compacted', '--bump-revision=0'], /cannot go with --mark-compacted/],
+  [['--mark-compacted', '--bump-revision=-5'], /bump-revision/],
 ])('a restore raises the revision and marks what is before it, or neither: %j', async (flags, text) => {
   const { code, stderr } = await ctl(['snapshot', 'restore', 'file', ...flags]);
   expect([code, stderr]).toEqual([128, expect.stringMatching(text)]);

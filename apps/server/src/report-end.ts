@@ -6,7 +6,7 @@ import type { ServerEnd } from './running-server.js';
 import type { Logger } from './telemetry/logger.js';
 
 const MAJORITY_RECOVERING =
-  'this member has lost log entries, or was restored from an old disk snapshot, and too few voters are intact to fetch them from. A restart does not help: stop all members, compare their data directories with "ctl recover DATA-DIR --dry-run", and recover the most recent one with --bump-revision 1000000000; or restore a backup';
+  'this member has lost log entries, or was restored from an old disk snapshot, and too few voters are intact to fetch them from. A restart does not help: stop all members, compare their data directories with "ctl recover DATA-DIR --dry-run", and recover the most recent one; or restore a backup';
 
 /** Returns the exit code. */
 export function reportEnd(end: ServerEnd, dataDir: string, logger: Pick<Logger, 'info' | 'fatal'>): number {

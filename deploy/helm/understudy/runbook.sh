@@ -28,8 +28,6 @@ END
 
 readonly VOLUME=/var/lib/understudy
 readonly DATA=$VOLUME/data TIMEOUT=10m
-# As in a restore from backups. Otherwise, revisions that clients have seen would be issued again.
-readonly BUMP=--bump-revision=1000000000
 
 fail() {
   echo "error: $1" >&2
@@ -160,19 +158,21 @@ check_volumes_attach() {
   for claim in $unused; do open_pod "$claim" "$attach_timeout" "$advice. If it is only slow, raise --attach-timeout"; done
 }
 
-# Checks the flags for "ctl recover" against the release's image, and adds $BUMP if the image has it.
-choose_recover_flags() {
+# Fails if the image issues lost revisions again. $1 is the help of its "ctl recover", which gained that flag with the rule.
+check_image() {
+  [[ $1 == *--discard-backed-up-writes* || ${ctl_flags[*]-} == *--bump-revision* ]] ||
+    fail 'this image is of an earlier release, and would issue lost revisions again; use runbook.sh of that release' 2
+}
+
+# Checks the flags for "ctl recover" against the release's image.
+check_recover_flags() {
   local help flag
   open_pod ''
   help=$(in_pod ctl recover --help && in_pod ctl --help)
   for flag in ${ctl_flags[@]+"${ctl_flags[@]}"}; do
     [[ $flag != --* || $help == *" ${flag%%=*}"[\ ,]* ]] || fail "\"ctl recover\" of this image has no flag ${flag%%=*}" 2
   done
-  if [[ $help != *--bump-revision* ]]; then
-    echo 'warning: this image cannot raise the revision, so lost revisions are issued again. Upgrade it first, or restart all clients afterwards'
-  elif [[ ${ctl_flags[*]-} != *--bump-revision* ]]; then
-    ctl_flags+=("$BUMP")
-  fi
+  check_image "$help"
 }
 
 # Sets $survivor. A volume that cannot be read stops the comparison, since it may have the most recent log.
@@ -205,7 +205,7 @@ recover() {
   else
     needed=$(claims)
   fi
-  choose_recover_flags
+  check_recover_flags
   check_volumes_attach "$needed"
   stop_pods
   if [ -z "$survivor" ]; then choose_survivor; fi
@@ -237,7 +237,7 @@ restore_to() {
     kube exec --stdin "$name-runbook" --container=understudy -- \
       node -e "process.stdin.pipe(fs.createWriteStream('/tmp/snapshot'))" <"$snapshot"
     source=(snapshot restore /tmp/snapshot)
-    if [[ ${ctl_flags[*]-} != *--bump-revision* ]]; then source+=("$BUMP" --mark-compacted); fi
+    check_image "$(in_pod ctl recover --help)"
   fi
   ctl "${source[@]}" --data-dir=$DATA --name="$name-0" --initial-cluster="$name-0=$url" --initial-advertise-peer-urls="$url" \
     --initial-cluster-token="$name-$(date +%s)-$RANDOM"

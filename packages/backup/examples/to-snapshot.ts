@@ -10,7 +10,7 @@ const store = openStore(url);
 const restore = await openRestore({ store }, { revision: Number(revision) }).finally(() => store.close());
 try {
   await pipeline(restore.snapshot(), createWriteStream(path, { mode: 0o600 }));
-  // 2 keys of revision 3, now at 2000000000
+  // 2 keys of revision 3, now at 1579367812450
   console.log(`${restore.keys} keys of revision ${restore.revision}, now at ${restore.raisedRevision}`);
 } finally {
   await restore.close();

@@ -59,15 +59,21 @@ test('a restore raises the revision and compacts, or keeps the history since the
   const revisions = ({ history }: Awaited<ReturnType<typeof restored>>) =>
     history.map(({ modRevision }) => modRevision);
   const raised = await restored(archive);
-  expect([raised.content.revision, raised.content.compactRevision, revisions(raised)]).toEqual([2e9, 2e9, [5]]);
+  expect(raised.content.revision).toBeGreaterThan(1e12);
+  expect([raised.content.compactRevision, revisions(raised)]).toEqual([raised.content.revision, [5]]);
+  const deferred = await restored(archive, { defersRaise: true });
+  expect([deferred.content.revision, revisions(deferred)]).toEqual([
+    (await restored(archive, { bumpRevision: 0 })).content.revision,
+    [5],
+  ]);
   const kept = await restored(archive, { bumpRevision: 0 });
   expect([kept.content.revision, kept.content.compactRevision, revisions(kept)]).toEqual([5, 4, [3, 4, 5]]);
 
   // Members are restored one after the other, while the former cluster may go on.
-  const first = await restored(archive, { revision: 5 });
+  const first = await restored(archive, { revision: 5, defersRaise: true });
   member.put('a', '6');
   await maker.fullNow();
-  expect((await restored(archive, { revision: 5 })).hash).toBe(first.hash);
+  expect((await restored(archive, { revision: 5, defersRaise: true })).hash).toBe(first.hash);
 });
 
 test('a time within one upload gives the keys, users, policy and leases of that time', async () => {
@@ -180,6 +186,6 @@ test('the example of the README is the one in examples, and runs', async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   onTestFinished(() => void vi.restoreAllMocks());
   await import('../examples/to-snapshot.js');
-  expect(log.mock.calls).toEqual([['2 keys of revision 3, now at 2000000000']]);
+  expect(log.mock.calls).toEqual([[expect.stringMatching(/^2 keys of revision 3, now at \d{13,}$/)]]);
   expect(await readSnapshot(createReadStream(path), 0)).toMatchObject({ keys: 2 });
 });

@@ -3,22 +3,16 @@
  * So no fencing token repeats, and a watch from an earlier revision fails instead of skipping writes.
  */
 import { promisify } from 'node:util';
+import { type RevisionRaise, recoveredRevision } from '@understudy/mvcc';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
 
-/** Half of all safe integers. The other half is left for later writes. */
-const MAX_REVISION = 2 ** 52;
-
 /** Only for a cluster of one that has applied its whole log and serves nobody. Rejects with ConfigError. */
-export async function bumpRevision(log: WalLevel, state: ReplicatedState, by: number): Promise<void> {
+export async function bumpRevision(log: WalLevel, state: ReplicatedState, raise: RevisionRaise): Promise<void> {
   const { ladder, mvcc } = state;
-  // Until a migration ends, etcd issues the revisions, and the copy must continue at the next one.
-  if (by === 0 || ladder.migration.isClosed) return;
-  const [from, to] = [mvcc.revision, mvcc.revision + by];
-  if (to > MAX_REVISION) {
-    throw ConfigError.forFlag('bump-revision', `the revision is ${from}, and cannot be raised above ${MAX_REVISION}`);
-  }
+  const [from, to] = [mvcc.revision, raisedRevision(state, raise)];
+  if (to === from) return;
   const flush = promisify(state.flush).bind(state);
   await flush();
   mvcc.copy.raiseRevision(to);
@@ -28,4 +22,14 @@ export async function bumpRevision(log: WalLevel, state: ReplicatedState, by: nu
   await flush();
   // No entry has this change, so neither a new member nor a repair may build a state from the log.
   await promisify(log.compact).call(log, state.durable.index);
+}
+
+function raisedRevision({ ladder, mvcc }: ReplicatedState, raise: RevisionRaise): number {
+  // Until a migration ends, etcd issues the revisions, and the copy must continue at the next one.
+  if (ladder.migration.isClosed) return mvcc.revision;
+  try {
+    return recoveredRevision(mvcc.revision, raise, Date.now());
+  } catch (cause) {
+    throw ConfigError.forFlag('bump-revision', (cause as RangeError).message, { cause });
+  }
 }

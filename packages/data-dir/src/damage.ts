@@ -7,7 +7,7 @@ export function damagedLogError(dataDir: string, damage: string): ConfigError {
   const finding = `the log in ${dataDir} is damaged, and no quorum of other voters is known to refetch it from: ${damage}`;
   return ConfigError.forFlag(
     'data-dir',
-    `${finding}. Restore the directory from a copy. Or keep what is intact with "ctl recover --bump-revision 1000000000", which lists first what is lost (or with --force-new-cluster, which issues lost revisions again). Or, if the cluster runs without this member, remove it there and add it again with an empty directory. "ctl wal verify ${dataDir}" prints the details`,
+    `${finding}. Restore the directory from a copy. Or keep what is intact with "ctl recover", which lists first what is lost (or with --force-new-cluster, which does not). Or, if the cluster runs without this member, remove it there and add it again with an empty directory. "ctl wal verify ${dataDir}" prints the details`,
     { finding },
   );
 }
@@ -17,7 +17,7 @@ export function damagedStateError(dataDir: string, damage: string): ConfigError 
   const finding = `the state in ${dataDir} is damaged, the log does not go back far enough to rebuild it, and no other member is known to get it from: ${damage}`;
   return ConfigError.forFlag(
     'data-dir',
-    `${finding}. Restore the directory from a copy. Or keep the intact records with "ctl recover --salvage --bump-revision 1000000000", which lists the lost keys. Or, if the cluster runs without this member, remove it there and add it again with an empty directory`,
+    `${finding}. Restore the directory from a copy. Or keep the intact records with "ctl recover --salvage", which lists the lost keys. Or, if the cluster runs without this member, remove it there and add it again with an empty directory`,
     { finding },
   );
 }

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { type DataDirectory, recordRestore } from '@understudy/cluster/internal/directory';
 import { bootstrapClusterId, formatId, type MemberRecord, randomId } from '@understudy/cluster/internal/tables';
-import type { SnapshotStatus } from '@understudy/mvcc';
+import type { RevisionRaise, SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { type Inheritance, restoreState, StateDirectory } from '@understudy/state-machine';
 import { WalLevel } from '@understudy/wal-level';
@@ -23,7 +23,8 @@ import {
 import { parseUrls } from './peer-urls.js';
 import { isEmptyDirectory, openRestorePlace } from './restore-place.js';
 
-export interface RestoreOptions {
+/** The revision is raised and the history compacted, unless `bumpRevision` is 0. */
+export interface RestoreOptions extends RevisionRaise {
   readonly name: string;
   readonly dataDir: string;
   /** The same format as the server's flag. */
@@ -33,11 +34,6 @@ export interface RestoreOptions {
   readonly initialClusterToken: string | undefined;
   /** False: the hash at the end of the file is not checked. */
   readonly checkHash: boolean;
-  /**
-   * Added to the revision; if it is not 0, the history is compacted. Use more than the number of revisions since the
-   * snapshot: then clients that use an old revision get the error `compacted`. Default 0.
-   */
-  readonly bumpRevision?: number;
   /** For a snapshot that was made from backups. */
   readonly inherited?: Inheritance;
   /** The cluster whose backups these are, in hexadecimal. Default: the one that the snapshot names. */
@@ -51,6 +47,8 @@ export interface RestoredMember {
   readonly snapshot: SnapshotStatus;
   /** Of the restored state. */
   readonly revision: number;
+  /** The cluster has several members, so their first leader raises the revision. */
+  readonly isRaisePending: boolean;
 }
 
 /** The log of the new cluster begins after this entry. */
@@ -75,9 +73,9 @@ export async function restoreSnapshot(
   const place = await openRestorePlace(dataDir);
   try {
     const built = await buildMember(place.directory, chunks, options, (status) => newCluster(flags, options, status));
-    const { status, revision, memberId, clusterId } = built;
+    const { status, revision, isRaisePending, memberId, clusterId } = built;
     await place.publish();
-    return { memberId: formatId(memberId), clusterId: formatId(clusterId), snapshot: status, revision };
+    return { memberId: formatId(memberId), clusterId: formatId(clusterId), snapshot: status, revision, isRaisePending };
   } finally {
     await place.close();
   }
@@ -98,18 +96,23 @@ interface Identity extends NewCluster {
 export async function buildMember(
   { member, state, wal }: DataDirectory,
   chunks: AsyncIterable<Uint8Array>,
-  options: Pick<RestoreOptions, 'checkHash' | 'bumpRevision' | 'inherited' | 'sourceClusterId'>,
+  options: Pick<RestoreOptions, 'checkHash' | 'bumpRevision' | 'highestRevision' | 'inherited' | 'sourceClusterId'>,
   clusterOf: (status: SnapshotStatus) => NewCluster,
-): Promise<NewCluster & { readonly status: SnapshotStatus; readonly revision: number }> {
+): Promise<NewCluster & Pick<RestoredMember, 'revision' | 'isRaisePending'> & { readonly status: SnapshotStatus }> {
   const states = await StateDirectory.open(state);
-  const { status, revision, first } = await restoreState(states.current, chunks, options, (read): Identity => {
-    const cluster = clusterOf(read);
-    const voters = cluster.members.map(({ id }) => id);
-    return { ...cluster, meta: { ...START, confState: { ...EMPTY_CONF_STATE, voters } } };
-  });
+  const { status, revision, pendingSince, first } = await restoreState(
+    states.current,
+    chunks,
+    options,
+    (read): Identity => {
+      const cluster = clusterOf(read);
+      const voters = cluster.members.map(({ id }) => id);
+      return { ...cluster, meta: { ...START, confState: { ...EMPTY_CONF_STATE, voters } } };
+    },
+  );
   await recordRestore(member, options.sourceClusterId ?? status.clusterId);
-  await beginLog(wal, first, status.hash);
-  return { ...first, status, revision };
+  await beginLog(wal, first, status.hash, pendingSince);
+  return { ...first, status, revision, isRaisePending: pendingSince !== null };
 }
 
 function findOwn<T extends { readonly name: string }>(members: readonly T[], name: string): T {
@@ -127,12 +130,14 @@ function newCluster(flags: ClusterFlags, options: RestoreOptions, status: Snapsh
 /** Never the id of the snapshot's cluster, nor that of empty machines with the same flags. */
 function restoredClusterId(
   voters: readonly number[],
-  { bumpRevision = 0, inherited }: RestoreOptions,
+  { bumpRevision, inherited }: RestoreOptions,
   { hash }: SnapshotStatus,
 ): number {
   // One member has nobody to agree with.
   if (voters.length === 1) return randomId();
-  return bootstrapClusterId(voters, `restored ${hash} ${bumpRevision}${JSON.stringify(inherited) ?? ''}`);
+  // Earlier releases raise the revision in the restore itself, so their members have another state.
+  const raise = bumpRevision === 0 ? '0' : `by the leader ${bumpRevision ?? ''}`;
+  return bootstrapClusterId(voters, `restored ${hash} ${raise}${JSON.stringify(inherited) ?? ''}`);
 }
 
 /** Parses the flags as the server does. */
@@ -150,12 +155,19 @@ function flagsOf({
   };
 }
 
-async function beginLog(directory: string, { memberId, clusterId, meta }: Identity, hash: string): Promise<void> {
+/** With a `format`, the releases before that cluster version refuse the directory. */
+async function beginLog(
+  directory: string,
+  { memberId, clusterId, meta }: Identity,
+  hash: string,
+  format: number | null,
+): Promise<void> {
   const log = await WalLevel.open({ directory }, { identity: { memberId, clusterId }, engine: 'segments' });
   try {
     await promisify(log.beginInstall).call(log, { ...meta, hash });
     const hardState = { term: meta.term, vote: 0, commit: meta.index };
     await promisify(log.append).call(log, { hardState, entries: [], snapshot: meta, mustSync: true });
+    if (format !== null) await log.raiseFormat(format);
   } finally {
     await promisify(log.close).call(log);
   }

@@ -57,7 +57,7 @@ export async function openSurvivorState(
   if (mode === 'exact') {
     const damage = found[0] ?? (index > 0 ? gap : exact.reason);
     throw new ConfigError(
-      `the state is damaged, and the log does not go back far enough to build it again: ${damage}. Use another survivor or a backup, or keep the intact records with "ctl recover --salvage --bump-revision 1000000000", which first lists the lost keys`,
+      `the state is damaged, and the log does not go back far enough to build it again: ${damage}. Use another survivor or a backup, or keep the intact records with "ctl recover --salvage", which first lists the lost keys`,
     );
   }
   const salvaged = await salvage(directory, log);

@@ -16,6 +16,7 @@ import {
   rehearseRecovery,
 } from '@understudy/cluster/internal/directory';
 import { formatId } from '@understudy/cluster/internal/tables';
+import type { RevisionRaise } from '@understudy/mvcc';
 import { RaftNode, type Transport } from '@understudy/raft-node';
 import type { Losses } from '@understudy/state-machine';
 import { readAppliedEntry } from '@understudy/state-machine/internal';
@@ -40,7 +41,8 @@ export interface Survivor extends ForcedCluster {
 
 export interface Inspection {
   readonly survivor: Survivor;
-  readonly raisedRevision: number;
+  /** A migration from etcd is under way, so a recovery keeps the revision. */
+  readonly isMigrating: boolean;
   /** Undefined if the state has no record of this member. */
   readonly member: { readonly name: string; readonly peerUrls: readonly string[] } | undefined;
   /** What `@understudy/backup` compares with the backups. */
@@ -56,10 +58,8 @@ export interface Inspection {
 
 type BackupsRow = SurvivorState['state']['ladder']['backups'];
 
-export interface RecoveryOptions {
+export interface RecoveryOptions extends RevisionRaise {
   readonly mode: RecoveryMode;
-  /** Added to the revision; if it is not 0, the history is compacted. Default 0. */
-  readonly bumpRevision?: number | undefined;
   /** What an operator has agreed to. `recover` refuses a log that no longer ends there. */
   readonly inspected?: Pick<Survivor, 'lastIndex' | 'lastTerm'>;
 }
@@ -73,10 +73,7 @@ export async function inspectSurvivor(dataDir: string): Promise<Survivor> {
 }
 
 /** Like `inspectSurvivor`, for `recover`. The survivor's own revision is the one before the bump. */
-export async function inspectRecovery(
-  dataDir: string,
-  { mode, bumpRevision: bump = 0 }: RecoveryOptions,
-): Promise<Inspection> {
+export async function inspectRecovery(dataDir: string, { mode }: Pick<RecoveryOptions, 'mode'>): Promise<Inspection> {
   const owner = ownerOfArchive(dataDir);
   const { member } = owner === null ? await findStoppedMember(dataDir) : partsOf(dataDir);
   if (owner === null) await offerArchives(dataDir).catch(throwAsConfigError);
@@ -85,12 +82,13 @@ export async function inspectRecovery(
   if (report.identityFault !== null) {
     throw new ConfigError(`it is not known which member the log in ${dataDir} is of: ${report.identityFault}`);
   }
-  const { forced, revision, raisedRevision, losses, backups, record } = await rehearseRecovery(dataDir, {
+  const { forced, revision, isMigrating, losses, backups, record } = await rehearseRecovery(dataDir, {
     ...survivorHost(mode),
     finish: async (forced, log, opened) => {
-      const replayed = await replay(log, opened, bump);
+      const replayed = await replay(log, opened, { bumpRevision: 0 });
       const { ladder, members } = opened.state;
-      return { forced, ...replayed, backups: ladder.backups, record: members.get(forced.memberId) };
+      const isMigrating = ladder.migration.isClosed;
+      return { forced, ...replayed, isMigrating, backups: ladder.backups, record: members.get(forced.memberId) };
     },
   });
   const { damage, acknowledged, recovery } = report;
@@ -110,7 +108,7 @@ export async function inspectRecovery(
     committedIndex: Math.min(forced.knownCommitted, forced.lastIndex),
     losesRecords: losses !== undefined,
   };
-  return { survivor, raisedRevision, member: record, position };
+  return { survivor, isMigrating, member: record, position };
 }
 
 /** Throws ConfigError if the directory has archives only. They may be of any age, so the operator has to name one. */
@@ -120,7 +118,7 @@ async function offerArchives(dataDir: string): Promise<void> {
   const archives = await Promise.all(paths.reverse().map(describeArchive));
   if (archives.length === 0) return;
   throw new ConfigError(
-    `${dataDir} has no log of a member, but has data that was set aside, the newest first: ${archives.join(', ')}. Run "ctl recover FOLDER --dry-run" on such a folder of each machine, and recover the one with the highest last term, then the highest last index, with --bump-revision 1000000000`,
+    `${dataDir} has no log of a member, but has data that was set aside, the newest first: ${archives.join(', ')}. Run "ctl recover FOLDER --dry-run" on such a folder of each machine, and recover the one with the highest last term, then the highest last index`,
   );
 }
 
@@ -132,16 +130,19 @@ async function describeArchive(path: string): Promise<string> {
 }
 
 /**
- * Makes the directory a cluster of one, or leaves it unchanged. Rejects with ConfigError if its state cannot be
- * repaired, StoreError `locked`, WalError `io`.
+ * Makes the directory a cluster of one, or leaves it unchanged. The revision is raised and the history compacted, unless
+ * `bumpRevision` is 0. Rejects with ConfigError if its state cannot be repaired, StoreError `locked`, WalError `io`.
  */
-export function recoverSurvivor(dataDir: string): Promise<ForcedCluster> {
-  return recover(dataDir, { mode: 'exact' });
+export function recoverSurvivor(dataDir: string, raise: RevisionRaise = {}): Promise<ForcedCluster> {
+  return recover(dataDir, { ...raise, mode: 'exact' });
 }
 
-/** `recoverSurvivor` with options. */
-export async function recover(dataDir: string, options: RecoveryOptions): Promise<ForcedCluster> {
-  const { mode, bumpRevision: bump = 0, inspected } = options;
+/** `recoverSurvivor` with options. `raisedRevision` is absent if the revision was kept. */
+export async function recover(
+  dataDir: string,
+  options: RecoveryOptions,
+): Promise<ForcedCluster & { readonly raisedRevision?: number }> {
+  const { mode, inspected, ...raise } = options;
   await refuseEtcdDirectory(ownerOfArchive(dataDir) ?? dataDir);
   return recoverMember(dataDir, {
     ...survivorHost(mode),
@@ -150,8 +151,9 @@ export async function recover(dataDir: string, options: RecoveryOptions): Promis
         throw new ConfigError(`the member in ${dataDir} has run since it was inspected; nothing was changed`);
       }
       const isListed = opened.state.members.get(forced.memberId) !== undefined;
-      if (opened.salvaged !== null || !isListed || bump > 0) await replay(log, opened, bump);
-      return forced;
+      if (opened.salvaged === null && isListed && raise.bumpRevision === 0) return forced;
+      const { revision, raisedRevision } = await replay(log, opened, raise);
+      return raisedRevision === revision ? forced : { ...forced, raisedRevision };
     },
   }).catch(throwAsConfigError);
 }
@@ -180,7 +182,7 @@ const NO_PEERS: Transport = {
 async function replay(
   log: WalLevel,
   { state, salvaged }: SurvivorState,
-  bump: number,
+  raise: RevisionRaise,
 ): Promise<{ revision: number; raisedRevision: number; losses: Losses | undefined }> {
   const id = log.identity.memberId;
   const node = await RaftNode.start({ log, transport: NO_PEERS, stateMachine: state }, { id });
@@ -195,7 +197,7 @@ async function replay(
     await node.readBarrier({ timeoutMs: REPLAY_TIMEOUT_MS });
     const losses = await salvaged?.finish(state);
     const { revision } = state.mvcc;
-    await bumpRevision(log, state, bump);
+    await bumpRevision(log, state, raise);
     return { revision, raisedRevision: state.mvcc.revision, losses };
   } finally {
     await node.stop();

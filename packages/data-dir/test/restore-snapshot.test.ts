@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
 import { formatId } from '@understudy/cluster/internal/tables';
+import { revisionFloor } from '@understudy/mvcc';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { clusterFromFlags, DEFAULT_CLUSTER_TOKEN, namedMembers } from '../src/initial-cluster.js';
 import { type RestoreOptions, restoreSnapshot } from '../src/restore-snapshot.js';
@@ -25,18 +27,38 @@ const options = {
 };
 
 it('makes the given directory, also if its name ends with a slash, and raises the revision', async () => {
+  const floor = revisionFloor(Date.now());
   const restored = await restoreSnapshot(smallSnapshot(), {
     ...options,
     dataDir: `${directory}/x/`,
     bumpRevision: 100,
   });
-  expect(restored).toMatchObject({ revision: 102, snapshot: { revision: 2, keys: 1 } });
+  const { revision } = restored;
+  expect(revision).toBeGreaterThanOrEqual(floor);
+  expect(restored).toMatchObject({ isRaisePending: false, snapshot: { revision: 2, keys: 1 } });
   expect(await readdir(directory)).toEqual(['x']);
   const states = await StateDirectory.open(dataDirectoryOf(join(directory, 'x')).state);
   const state = await ReplicatedState.open({ directory: states, mvccOptions: {} });
-  expect(state.mvcc).toMatchObject({ revision: 102, compactedRevision: 102 });
+  expect(state.mvcc).toMatchObject({ revision, compactedRevision: revision });
   await state.close();
 });
+
+it.each([
+  ['one member', options.initialCluster, undefined, false],
+  ['several members that keep the revision', `${options.initialCluster},b=http://127.0.0.1:2`, 0, false],
+  ['several members', `${options.initialCluster},b=http://127.0.0.1:2`, undefined, true],
+])(
+  'closes the directory to the last release only if a leader must raise the revision: %s',
+  async (_title, initialCluster, bumpRevision, isRaisePending) => {
+    const dataDir = join(directory, 'x');
+    const restored = await restoreSnapshot(smallSnapshot(), { ...options, initialCluster, dataDir, bumpRevision });
+    expect(restored).toMatchObject({ isRaisePending });
+    const log = await WalLevel.open({ directory: dataDirectoryOf(dataDir).wal });
+    const { format } = log;
+    await new Promise((resolve) => log.close(resolve));
+    expect(format === 6).toBe(isRaisePending);
+  },
+);
 
 it('checks the flags before it reads the file', async () => {
   const unread = (async function* (): AsyncGenerator<Uint8Array> {

@@ -19,6 +19,8 @@ import { restoreSnapshot } from '../src/restore-snapshot.js';
 import { inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
 import { smallSnapshot } from './small-snapshot.js';
 
+const RAISED = expect.toSatisfy((revision: number) => revision > 1e12);
+
 let directory: string;
 let dataDir: string;
 beforeEach(async () => {
@@ -54,7 +56,7 @@ async function content(): Promise<Record<string, string>> {
 it('becomes a cluster of one', async () => {
   expect((await inspectSurvivor(dataDir)).removed).toHaveLength(2);
   await recoverSurvivor(dataDir);
-  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: RAISED });
   expect(await readdir(dataDir)).toEqual(['member']);
 });
 
@@ -62,6 +64,13 @@ it('remembers the cluster id of each recovery', async () => {
   const recoveries = [await recoverSurvivor(dataDir), await recoverSurvivor(dataDir)];
   const ids = recoveries.map(({ clusterId }) => formatId(clusterId));
   expect(await readFile(join(dataDir, 'member', 'recovered-clusters'), 'utf8')).toBe(ids.join('\n'));
+});
+
+it('keeps its revision only with a bump of 0, and rises above backups that are ahead of the clock', async () => {
+  await recoverSurvivor(dataDir, { bumpRevision: 0 });
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ revision: 2 });
+  await recoverSurvivor(dataDir, { highestRevision: 1e15 });
+  expect((await inspectSurvivor(dataDir)).revision).toBeGreaterThan(1e15);
 });
 
 it('gets a new id if its own removal is in its log, and not yet in its state', async () => {
@@ -75,7 +84,7 @@ it('gets a new id if its own removal is in its log, and not yet in its state', a
   const forced = await recoverSurvivor(dataDir);
   expect(forced).toMatchObject({ formerClusterId: clusterId, lastIndex: 2, lastTerm: 1, knownCommitted: 1 });
   expect(forced.memberId).not.toBe(memberId);
-  expect(await inspectSurvivor(dataDir)).toMatchObject({ memberId: forced.memberId, removed: [], revision: 2 });
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ memberId: forced.memberId, removed: [], revision: RAISED });
 });
 
 it('is recovered from an archive only if no later member is there, and leaves the archive unchanged', async () => {
@@ -89,13 +98,13 @@ it('is recovered from an archive only if no later member is there, and leaves th
   await recoverSurvivor(archive);
   const archived = Object.entries(both).filter(([path]) => path.startsWith(archive));
   expect(await content()).toMatchObject(Object.fromEntries(archived));
-  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: RAISED });
 });
 
 it('needs no salvage if its damaged state still has all records', async () => {
   await rm(join(dataDir, 'member', 'state', 'CURRENT'));
   await recoverSurvivor(dataDir);
-  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: RAISED });
 });
 
 it('keeps the intact records beside a flipped bit in the log of its LevelDB', async () => {

@@ -7,8 +7,7 @@ function up(name: string, term: number, index: number, stateLost = false): Recov
 
 const DOWN = ['x', 'y', 'z'].map((name) => ({ name, isVoter: true, answers: false, logEnd: undefined }));
 const advice = (...members: RecoveryCandidate[]): string => recoveryAdvice([...members, ...DOWN]).join('\n');
-const chosen = (...members: RecoveryCandidate[]) =>
-  /"ctl recover DATA-DIR --bump-revision \d+" on (\w+)/.exec(advice(...members))?.[1];
+const chosen = (...members: RecoveryCandidate[]) => /"ctl recover DATA-DIR" on (\w+)/.exec(advice(...members))?.[1];
 
 it.each([
   ['a later term beats a longer log', up('a', 2, 900), up('b', 3, 40)],

@@ -24,6 +24,7 @@ export type {
   ResponseOp,
   TxnResponse,
 } from './contracts/response.js';
+export { type RevisionRaise, recoveredRevision, revisionFloor } from './history/recovered-revision.js';
 export type { HashSteps, HashWalk, KvHash } from './history/state-hash.js';
 export type { LeaseView } from './key-index/lease-table.js';
 export type { LeaseCheckpoint, Lessor } from './leases/lessor.js';

@@ -38,6 +38,7 @@ describe('commands in the log', () => {
       awaitMigration: 81,
       nameBackupOwner: 90,
       recordBackups: 91,
+      setRestoredRevision: 92,
     });
   });
 

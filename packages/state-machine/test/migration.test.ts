@@ -63,6 +63,24 @@ it('a cluster that was written to begins no migration', () => {
   expect(state.ladder.migration.record).toBeNull();
 });
 
+it('a restored state takes no write before its revision is raised, also after a restart, and is raised once', async () => {
+  const raise = (revision: number) => apply(commands.setRestoredRevision, { revision });
+  state.ladder.setPendingRaise({});
+  await restart();
+  expect([put(), claim('a', 'follow')]).toEqual(['revision-pending', 'revision-pending']);
+  expect([raise(1e13), put(), raise(2e13), put()]).toEqual(['ok', 'ok', 'ok', 'ok']);
+  await restart();
+  expect(state.ladder.pendingRaise).toBeNull();
+  expect(state.mvcc).toMatchObject({ revision: 1e13 + 2, compactedRevision: 1e13 });
+});
+
+it('an empty restored state that awaits a migration keeps its revision for it', () => {
+  state.ladder.setPendingRaise({});
+  apply(commands.awaitMigration, {});
+  apply(commands.setRestoredRevision, { revision: 1e13 });
+  expect(claim('a', 'follow')).toBe('ok');
+});
+
 it('at version 4, an abort before any copy leaves the cluster as new, as that release does', () => {
   expect([claim('a', 'follow'), put(), claim('b', 'abort', 'a'), put()]).toEqual(['ok', 'migrating', 'ok', 'ok']);
 });

@@ -26,7 +26,7 @@ const USUAL: Answers = {
   'get nodes': nodes('True'),
   'get pvc': print({ items: [{ metadata: { name: 'data-db-0' } }] }),
   'create --filename': 'cat',
-  'recover --help': 'echo "  --bump-revision <count>"',
+  'recover --help': 'echo "  --bump-revision <count>  --discard-backed-up-writes "',
 };
 
 function runbook(args: string, answers: Answers = {}) {
@@ -47,6 +47,7 @@ describe.skipIf(lacks('jq'))('the runbook', { tags: ['slow'] }, () => {
     ['recover db', 'choose another with --survivor', { 'get pods': pods('Pending'), '--timeout=1m': 'false' }],
     ['recover db', 'the pod was refused', { 'create --filename': 'false' }],
     ['recover db -- --bump', 'has no flag --bump', {}],
+    ['recover db', 'would issue lost revisions again', { 'recover --help': 'true' }],
     ['restore db', 'lack these permissions: create pvc', { 'create pvc': 'false' }],
     ['restore db', 'cannot be stopped: db-0 (a)', { 'get nodes': nodes('Unknown') }],
     ['erase db', 'cannot be stopped: db-0 (a)', { 'get nodes': 'false', 'get pods': overdue }],
@@ -63,11 +64,8 @@ describe.skipIf(lacks('jq'))('the runbook', { tags: ['slow'] }, () => {
     expect(calls).not.toMatch(/shop delete pvc/);
   });
 
-  it('raises the revision of a survivor, unless it is told otherwise or the image cannot', () => {
-    expect(runbook('recover db --survivor=0').calls).toContain('--yes --bump-revision=1000000000\n');
+  it('leaves the revision to ctl, and passes a flag that keeps it', () => {
+    expect(runbook('recover db --survivor=0').calls).toContain('data --yes\n');
     expect(runbook('recover db --survivor=0 -- --bump-revision 0').calls).toContain('--yes --bump-revision 0\n');
-    const older = runbook('recover db --survivor=0', { 'recover --help': 'true' });
-    expect(older).toMatchObject({ status: 0, stdout: expect.stringContaining('cannot raise the revision') });
-    expect(older.calls).not.toContain('--bump-revision');
   });
 });

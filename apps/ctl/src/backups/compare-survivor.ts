@@ -2,7 +2,6 @@
 import type { SurvivorComparison } from '@understudy/backup/internal';
 import type { Inspection } from '@understudy/data-dir/internal';
 import type { Command } from 'commander';
-import { CtlError, ExitCode } from '../exit-code.js';
 import { clusterDirOf } from '../global-flags.js';
 import type { Io } from '../io.js';
 import { shellArgument } from '../output/join-environment.js';
@@ -60,14 +59,4 @@ export function waysOn(
   const given = Object.entries(flags).flatMap(([flag, value]) => (value ? `--${flag}=${value}` : []));
   const restore = commandLine(['backup', 'restore', ...given]);
   return [`to restore the backups instead, move the content of ${dataDir} away, and run: ${restore}`, discard];
-}
-
-/** An earlier recovery from another directory may have issued the raised revisions already. Throws CtlError. */
-export function refuseShortBump(revision: number, raisedRevision: number, issued: number): void {
-  if (raisedRevision === revision || raisedRevision > issued) return;
-  const enough = issued - revision + (raisedRevision - revision);
-  throw new CtlError(
-    ExitCode.error,
-    `the backups reach revision ${issued}, so revisions from ${raisedRevision} on would be issued again. Restore them instead, or use --bump-revision ${enough}; nothing was changed`,
-  );
 }

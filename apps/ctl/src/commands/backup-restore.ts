@@ -14,6 +14,7 @@ import type { RunContext } from '../run-context.js';
 import { progressOf } from '../snapshots/progress.js';
 import { counted } from '../snapshots/summary.js';
 import { retyped } from '../typed-command.js';
+import { bumpRevisionOption } from './bump-revision-flag.js';
 import {
   addMemberFlags,
   type MemberFlags,
@@ -47,11 +48,7 @@ export function addBackupRestore(group: Command, context: RunContext): void {
         'the users, passwords and roles of the newest backup, or the earlier ones even if they were revoked since (default: the earlier ones, unless any was revoked)',
       ).choices(['newest', 'earlier']),
     )
-    .option(
-      '--bump-revision <count>',
-      'raise the revision by this, and mark it compacted; 0 keeps revision and history (default: to a billion or more above every backup)',
-      atLeast(0, 'bump-revision'),
-    );
+    .addOption(bumpRevisionOption());
   addMemberFlags(command, io).addHelpText(
     'after',
     '\nWithout --to-revision or --to-time, it restores the newest state: keys, leases, users, roles and the policy.\nRun it for every voter with the same flags, or for one, and let the others --join. It does not change the backups.',
@@ -70,21 +67,28 @@ function restore(command: Command, context: RunContext, flags: RestoreFlags): Pr
   const { io } = context;
   return withArchive(command, io, async (archive, { listBackups, openRestore }) => {
     const { checkRestore, restoreSnapshot } = await import('../server-parts.js');
+    const { printRestoredRevision } = await import('../snapshots/revision-lines.js');
     const member = { ...memberOptions(flags), checkHash: true };
     await checkRestore(member);
     const state = await openRestore(archive, restoreOptions(io, flags, member.dataDir)).catch((error: BackupError) => {
       throw withWayOn(context, error, flags);
     });
     try {
-      const mustAgree = flags.bumpRevision === undefined && member.initialCluster?.includes(',');
+      const mustAgree = flags.timeline === undefined && member.initialCluster?.includes(',');
       const chains = mustAgree ? (await listBackups(archive, io.interrupted)).chains : [];
       const notes = [...warnings(state, flags), ...lateVoterWarning(chains, state, Date.now())];
-      const bump = { from: state.revision, to: state.raisedRevision };
-      const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId, bump };
+      const raise = { bumpRevision: flags.bumpRevision, highestRevision: state.highestRevision };
+      const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId };
       const sourceClusterId = state.timeline.clusterId;
-      const restored = await restoreSnapshot(withProgress(io, state), { ...member, inherited, sourceClusterId });
+      const restored = await restoreSnapshot(withProgress(io, state), {
+        ...member,
+        ...raise,
+        inherited,
+        sourceClusterId,
+      });
       for (const line of [restoredLine(restored, member.dataDir), ...summary(state, flags)])
         lineWriter(io.stdout)(line);
+      printRestoredRevision(io, restored, raise);
       for (const line of notes) lineWriter(io.stderr)(`Warning: ${line}`);
     } finally {
       await state.close();
@@ -111,7 +115,8 @@ function restoreOptions(io: Io, flags: RestoreFlags, dataDir: string): RestoreOp
   while (!existsSync(temporaryFolder)) temporaryFolder = dirname(temporaryFolder);
   const { toRevision: revision, toTime: timeMs, timeline, bumpRevision, access } = flags;
   const onProgress = progressOf(io, 'Downloading');
-  return { revision, timeMs, timeline, bumpRevision, access, temporaryFolder, onProgress, signal: io.interrupted };
+  const transfer = { temporaryFolder, onProgress, signal: io.interrupted };
+  return { revision, timeMs, timeline, bumpRevision, defersRaise: true, access, ...transfer };
 }
 
 async function* withProgress(io: Io, state: Restore): AsyncGenerator<Uint8Array> {
@@ -125,7 +130,7 @@ async function* withProgress(io: Io, state: Restore): AsyncGenerator<Uint8Array>
 }
 
 function summary(state: Restore, { access }: RestoreFlags): string[] {
-  const { timeline, revision, raisedRevision, timeMs, leases, users, policy, authEnabled } = state;
+  const { timeline, revision, timeMs, leases, users, policy, authEnabled } = state;
   const rest = `${counted(leases, 'lease')}, ${counted(users, 'user')} and ${policy === null ? 'no' : 'the'} policy`;
   return [
     `It is the state of revision ${revision} of timeline ${timeline.number}, as of ${timeText(timeMs)}, with ${rest}`,
@@ -134,9 +139,6 @@ function summary(state: Restore, { access }: RestoreFlags): string[] {
       : [
           `It has the ${access} users, passwords and roles, and authentication is ${authEnabled ? 'enabled' : 'disabled'}`,
         ]),
-    raisedRevision === revision
-      ? 'The revision and the history are kept: restart all clients that have seen a later revision'
-      : `The revision is raised to ${raisedRevision} and marked as compacted, so that clients read again`,
   ];
 }
 

@@ -3,15 +3,15 @@
 import type { Survivor } from '@understudy/data-dir';
 import type { Command } from 'commander';
 import { addArchiveFlags } from '../backups/archive-flags.js';
-import { compareWithBackups, DISCARD_FLAG, refuseShortBump, waysOn } from '../backups/compare-survivor.js';
+import { compareWithBackups, DISCARD_FLAG, waysOn } from '../backups/compare-survivor.js';
 import { unlistedSurvivorLines } from '../cluster-dir/unlisted-survivor.js';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { clusterDirOf, resolveGlobalFlags } from '../global-flags.js';
 import { type Io, lineWriter, readLine } from '../io.js';
-import { atLeast } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
 import { salvageLines } from '../output/salvage-lines.js';
 import type { RunContext } from '../run-context.js';
+import { bumpRevisionOption } from './bump-revision-flag.js';
 
 const WORD = 'recover';
 const REFUSAL = `the backups may have writes that this member lacks, so nothing was changed. Restore them with "ctl backup restore", or add ${DISCARD_FLAG}; the output has the details`;
@@ -30,39 +30,39 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
     .argument('<data-dir>', 'the --data-dir of a member that does not run, or a folder removed-… in it')
     .option('--yes', 'do not ask')
     .option('--dry-run', 'only list what would be kept and lost')
-    .option(
-      '--bump-revision <count>',
-      'raise the revision by this, and mark it compacted, so that no lost revision is issued again; 1000000000 is recommended (default: 0, which keeps revision and history)',
-      atLeast(0, 'bump-revision'),
-    )
+    .addOption(bumpRevisionOption())
     .option('--salvage', 'if the state is damaged, keep its intact records and list the lost keys')
     .option(DISCARD_FLAG, 'recover even if the backups have writes that the survivor lacks, or cannot be read')
     .action(async (dataDir: string, flags: RecoverFlags, command: Command) => {
       const line = lineWriter(context.io.stdout);
       // Imported only here: it is a whole server, which no other command needs.
       const parts = await import('../server-parts.js');
-      const options = { mode: flags.salvage ? 'salvage' : 'exact', bumpRevision: flags.bumpRevision } as const;
+      const { printPlannedRevision } = await import('../snapshots/revision-lines.js');
+      const options = { mode: flags.salvage ? 'salvage' : 'exact' } as const;
       const inspection = await reached(() => parts.inspectRecovery(dataDir, options));
-      const { survivor, raisedRevision } = inspection;
+      const { survivor } = inspection;
       const ownDir = parts.ownerOfArchive(dataDir) ?? dataDir;
       if (flags.dryRun === true && resolveGlobalFlags(command, context.io.env).writeOut === 'json') {
         return line(survivorJson(survivor));
       }
       for (const text of survivorLines(survivor)) line(text);
-      line(revisionLine(survivor, raisedRevision, flags));
       const backups = await compareWithBackups(command, context.io, inspection);
+      const raise = { bumpRevision: flags.bumpRevision, highestRevision: backups.highestRevision };
+      await reached(async () => printPlannedRevision(context.io, inspection, raise));
       for (const text of backups.findings) line(`backups: ${text}`);
       if (backups.mayLoseWrites && flags.discardBackedUpWrites !== true) {
         const ways = waysOn(context, command, inspection, { dataDir: ownDir, timeline: backups.newerTimeline });
         for (const text of ways) line(text);
         if (flags.dryRun !== true) throw new CtlError(ExitCode.error, REFUSAL);
       }
-      refuseShortBump(survivor.revision, raisedRevision, backups.highestRevision);
       if (flags.dryRun === true) return;
       if (flags.yes !== true && !(await confirmed(context.io))) {
         throw new CtlError(ExitCode.error, 'nothing was changed');
       }
-      const { clusterId, memberId } = await reached(() => parts.recover(dataDir, { ...options, inspected: survivor }));
+      const { clusterId, memberId, raisedRevision } = await reached(() =>
+        parts.recover(dataDir, { ...options, ...raise, inspected: survivor }),
+      );
+      if (raisedRevision !== undefined) line(`revision: raised to ${raisedRevision}`);
       line(`done: ${ownDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`);
       line('start it with its flags as they were, then add new members with empty directories');
       line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
@@ -103,14 +103,6 @@ export function survivorLines(survivor: Survivor): string[] {
     'the other members need empty data directories; with their old ones, they refuse to start once they reach this one',
   );
   return survivor.salvage ? lines.concat(salvageLines(survivor.salvage)) : lines;
-}
-
-function revisionLine({ revision }: Survivor, raisedRevision: number, { bumpRevision }: RecoverFlags): string {
-  if (raisedRevision > revision) {
-    return `revision: raised to ${raisedRevision} and marked as compacted, so that clients read again`;
-  }
-  if (bumpRevision !== undefined) return `revision: stays at ${revision}`;
-  return `revision: lost ones after ${revision} are ISSUED AGAIN, so fencing tokens may repeat and open watches may miss writes; to prevent that, add --bump-revision 1000000000`;
 }
 
 async function confirmed(io: Io): Promise<boolean> {

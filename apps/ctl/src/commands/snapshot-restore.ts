@@ -2,9 +2,9 @@
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
-import { integerFlag } from '../number-argument.js';
 import type { RunContext } from '../run-context.js';
 import { statIfExists } from '../snapshots/stat-if-exists.js';
+import { bumpRevisionOption } from './bump-revision-flag.js';
 import {
   addMemberFlags,
   type MemberFlags,
@@ -15,7 +15,7 @@ import {
 
 interface RestoreFlags extends MemberFlags {
   skipHashCheck?: boolean;
-  bumpRevision: number;
+  bumpRevision?: number;
   markCompacted?: boolean;
   walDir?: string;
 }
@@ -27,16 +27,8 @@ export function addSnapshotRestore(group: Command, { io }: RunContext): void {
       '--skip-hash-check',
       'do not verify the hash of the whole file, only its records; accepts a bare etcd database',
     )
-    .option(
-      '--bump-revision <count>',
-      'raise the revision by this, beyond what was written since the snapshot',
-      integerFlag('bump-revision'),
-      0,
-    )
-    .option(
-      '--mark-compacted',
-      'with --bump-revision, and only then: watches and reads of earlier revisions get the error for compacted ones',
-    )
+    .addOption(bumpRevisionOption())
+    .option('--mark-compacted', 'accepted as in etcd; a raised revision is always marked as compacted')
     .option('--wal-dir <directory>', 'refused: log and state live in one directory')
     .addHelpText(
       'after',
@@ -46,10 +38,8 @@ export function addSnapshotRestore(group: Command, { io }: RunContext): void {
     const [file] = words;
     if (file === undefined || words.length > 1) throw badArgs('snapshot restore requires exactly one argument');
     if (flags.walDir !== undefined) throw badArgs('--wal-dir: log and state live in one directory, see --data-dir');
-    const { bumpRevision, markCompacted = false } = flags;
-    if (bumpRevision < 0) throw badArgs(`--bump-revision: the revision cannot go up by ${bumpRevision}`);
-    if (bumpRevision > 0 !== markCompacted) {
-      throw badArgs('--bump-revision (more than 0) and --mark-compacted go together: one needs the other');
+    if (flags.bumpRevision === 0 && flags.markCompacted === true) {
+      throw badArgs('--bump-revision 0 keeps the history, so it cannot go with --mark-compacted');
     }
     if ((await statIfExists(file)) === null) {
       throw new CtlError(ExitCode.error, `open ${file}: no such file or directory`);
@@ -63,6 +53,7 @@ async function restore(io: Io, file: string, flags: RestoreFlags): Promise<void>
   // Loads parts of the server, which few commands need.
   const { restoreSnapshot } = await import('../server-parts.js');
   const { withRestoreSource } = await import('../snapshots/restore-source.js');
+  const { printRestoredRevision } = await import('../snapshots/revision-lines.js');
   const member = memberOptions(flags);
   const checkHash = flags.skipHashCheck !== true;
   await withRestoreSource(io, file, checkHash, async (source) => {
@@ -71,6 +62,7 @@ async function restore(io: Io, file: string, flags: RestoreFlags): Promise<void>
     const print = lineWriter(io.stdout);
     print(restoredLine(restored, member.dataDir));
     for (const line of source.summary()) print(line);
+    if (flags.bumpRevision !== 0) printRestoredRevision(io, restored, flags);
     for (const line of source.warnings()) lineWriter(io.stderr)(line);
   });
 }

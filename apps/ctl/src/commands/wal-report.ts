@@ -76,6 +76,6 @@ function adviceLines({ damage, identityFault, recovery, verdict }: LogReport): s
     back
       ? 'what to do: start it with its peers running: it recovers from them what it lost'
       : 'what to do: how it voted is not proven. Remove it from its cluster, add it again, and start it with an empty --data-dir',
-    '  the only voter left: restore a snapshot or a copy of the directory, or keep what is intact with "ctl recover --bump-revision 1000000000"',
+    '  the only voter left: restore a snapshot or a copy of the directory, or keep what is intact with "ctl recover"',
   ];
 }

@@ -110,7 +110,7 @@ describe('a cluster with --backup-url', () => {
       async ({ url: endpoint, raisedRevision }) => {
         const restored = connect([endpoint]);
         onTestFinished(() => restored.close());
-        expect(raisedRevision).toBe(2e9);
+        expect(raisedRevision).toBeGreaterThan(1e12);
         expect(await keysAt(restored, raisedRevision)).toEqual(before.keys);
         expect(await restored.lease.timeToLive(before.lease)).toMatchObject({ grantedTtl: 600 });
         await expect(keysAt(restored, before.revision)).rejects.toThrow('compacted');
@@ -198,7 +198,7 @@ it.each([
   [['restore', ...place, '--to-time=2031-05-17T14:30:00'], 'is not a time with a zone'],
   [['restore', ...place, '--to-time=2031-02-30T14:30:00Z'], 'is not a time with a zone'],
   [['restore', ...place, '--to-time=2001-05-17 14:30+02:00'], 'has no backup that old'],
-  [['restore', ...place, '--to-revision=999'], 'has no backup of revision 999; it has revisions 1 to 6, 2000000000 to'],
+  [['restore', ...place, '--to-revision=999'], 'has no backup of revision 999; it has revisions 1 to 6, '],
   [['restore', ...place, '--access=both'], 'Allowed choices are newest, earlier'],
   [['restore', ...place, '--timeline=1', '--to-revision=999'], 'it has revisions 1 to 6\n'],
   [['restore', ...place, '--to-revision=0'], '--to-revision is 0; it must be at least 1'],

@@ -65,7 +65,7 @@ describe.skipIf(obstacle !== null)(
         expect(await capture(words)).toMatchObject({ code: 0, stderr: '' });
         // It elects the member, alone, to find out the revision.
         const { stdout } = await capture(['recover', dataDir, '--dry-run']);
-        expect(stdout).toMatch(/, revision 2\n(.*\n)*removed: nobody\n/);
+        expect(stdout).toMatch(/, revision \d{13,}\n(.*\n)*removed: nobody\n/);
         expect(await readdir(dataDir)).toEqual(['member']);
         await rm(dataDir, { recursive: true });
       }

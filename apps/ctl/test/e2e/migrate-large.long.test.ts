@@ -108,7 +108,7 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS
     const { size } = await stat(path('etcd.db'));
     expect(size).toBeGreaterThan(4000 * keys);
 
-    const restore = await measured('snapshot', 'restore', path('etcd.db'), ...place(ours));
+    const restore = await measured('snapshot', 'restore', path('etcd.db'), ...place(ours), '--bump-revision=0');
     await measured('snapshot', 'save', path('ours.snap'), ...(await ours.start()).flags('target'));
     await ours.kill();
     const exported = await measured('snapshot', 'export', path('ours.snap'), path('back.db'));

@@ -150,7 +150,7 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('with the data of an etcd', () => {
 
   test('a snapshot goes in and out again, with equal keys, history, leases, logins and hash', async () => {
     const ours = await prepare('understudy');
-    const restored = await capture(['snapshot', 'restore', path('etcd.db'), ...place(ours)]);
+    const restored = await capture(['snapshot', 'restore', path('etcd.db'), ...place(ours), '--bump-revision=0']);
     expect(restored.stdout.split('\n').slice(0, -1)).toEqual([
       expect.stringMatching(/^Restored 92 keys at revision 9 to /),
       'Read from etcd: 275 changes of keys (compacted at 4), 2 leases, 3 users, 2 roles; authentication is on',
@@ -177,7 +177,15 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('with the data of an etcd', () => {
 
   test('an export keeps a raised revision, and can give root a password', async () => {
     const ours = await prepare('understudy');
-    await capture(['snapshot', 'restore', path('etcd.db'), ...place(ours), '--bump-revision=1000', '--mark-compacted']);
+    const { stdout } = await capture([
+      'snapshot',
+      'restore',
+      path('etcd.db'),
+      ...place(ours),
+      '--bump-revision=1000',
+      '--mark-compacted',
+    ]);
+    const raised = Number(/raised to (\d+)/.exec(stdout)?.[1]);
     await start(ours);
     expect(await tryEtcdctl(ours, [ROOT, 'user', 'passwd', 'root', '--interactive=false'], 'grün\n')).toMatchObject({
       code: 0,
@@ -193,8 +201,8 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('with the data of an etcd', () => {
     });
     const back = await restoreToEtcd(path('raised.db'));
     const token = await login(back, 'root', 'other');
-    expect(await call(back, 'kv/range', ALL, token)).toMatchObject({ count: '92', revision: '1009' });
-    expect(await call(back, 'kv/range', { ...ALL, revision: 1008 }, token)).toEqual({
+    expect(await call(back, 'kv/range', ALL, token)).toMatchObject({ count: '92', revision: String(raised) });
+    expect(await call(back, 'kv/range', { ...ALL, revision: raised - 1 }, token)).toEqual({
       error: expect.stringContaining('compacted'),
     });
   });
@@ -219,7 +227,8 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('with the data of an etcd', () => {
 
   test('the directory of a member is taken after a clean stop, and not while it runs or lacks writes', async () => {
     const ours = await prepare('understudy');
-    const restore = (to: TestMember) => capture(['snapshot', 'restore', etcd.dataDir, ...place(to)]);
+    const restore = (to: TestMember) =>
+      capture(['snapshot', 'restore', etcd.dataDir, ...place(to), '--bump-revision=0']);
     expect(await restore(ours)).toMatchObject({ code: 1, stderr: expect.stringContaining('etcdctl snapshot save') });
     await etcd.process.stop();
     expect(await restore(ours)).toMatchObject({ code: 0, stderr: expect.stringContaining('no hash was checked') });

@@ -108,3 +108,29 @@ it('--force-new-cluster refuses the same survivor, and takes the other', async (
   expect(await idsOf(behind)).toBe(ids);
   expect(await keysAfterStart(current, '--force-new-cluster')).toEqual(['early', 'late']);
 });
+
+it('voters that each restore the backups agree on a raised revision, and a late one is told how to join them', async () => {
+  const late = cluster.member('n3');
+  const initialCluster = cluster.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
+  const restore = ({ name, dataDir, peerUrl }: TestMember, ...flags: string[]) => {
+    rmSync(dataDir, { recursive: true });
+    const place = [`--name=${name}`, `--data-dir=${dataDir}`, `--initial-advertise-peer-urls=${peerUrl}`];
+    return capture(['backup', 'restore', URL_FLAG, ...place, `--initial-cluster=${initialCluster}`, ...flags]);
+  };
+  const revisionAt = async (member: TestMember): Promise<number> =>
+    JSON.parse(await ask(member, 'get', 'restored', '-w=json')).kvs[0].mod_revision;
+  for (const member of [behind, current]) {
+    expect(await restore(member)).toMatchObject({ stdout: expect.stringContaining('by the first leader'), stderr: '' });
+  }
+  for (const { process } of [behind, current]) process.start();
+  await backUp(current, 'restored');
+  const revision = await revisionAt(current);
+  expect(revision).toBeGreaterThan(1e12);
+
+  expect((await restore(late)).stderr).toContain('command with --timeline 1\n');
+  expect(await restore(late, '--timeline=1')).toMatchObject({ code: 0 });
+  expect(await keysAfterStart(late)).toEqual(['early', 'late', 'restored']);
+  expect(await revisionAt(late)).toBe(revision);
+  expect(await ask(late, 'compaction', String(revision), '--physical')).toContain(`revision ${revision}`);
+  expect(await capture(['backup', 'verify', URL_FLAG])).toMatchObject({ code: 0 });
+}, 180_000);

@@ -120,7 +120,8 @@ it('raises the revision for the survivor and for members that join it, and ends 
   const survivor = cluster.member('n2');
   const recover = (bump: number) => capture(['recover', survivor.dataDir, '--yes', `--bump-revision=${bump}`]);
   expect(await recover(2 ** 52)).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot be raised') });
-  expect((await recover(1000)).stdout).toContain('revision: raised to 1021 ');
+  const raised = Number(/revision: raised to (\d+)/.exec((await recover(1000)).stdout)?.[1]);
+  expect(raised).toBeGreaterThan(1e12);
   await start(survivor);
   expect((await ask(survivor, 'watch', 'key/', '--prefix', '--rev=30')).stderr).toContain('compacted');
   await ask(survivor, 'put', 'token', 'new');
@@ -129,6 +130,6 @@ it('raises the revision for the survivor and for members that join it, and ends 
   reader.process.start([`--initial-cluster=n2=${survivor.peerUrl},n4=${reader.peerUrl}`]);
   for (const member of [survivor, reader]) {
     const token = async () => (await ask(member, 'get', 'token', '--consistency=s', '-w=json')).stdout;
-    await expect.poll(token).toContain('"mod_revision":1022');
+    await expect.poll(token).toContain(`"mod_revision":${raised + 1}`);
   }
 }, 180_000);

@@ -5,12 +5,14 @@ import { writeSnapshot } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { isClosed } from '../member/migration-status.js';
+import { isRaisePending } from '../member/pending-raise.js';
 import type { Lag } from './lag.js';
 
 type Change = Parameters<typeof commands.recordBackups.apply>[0];
 
 /** Empty if the state can be backed up. */
 export function whyNoBackups(member: Member): string {
+  if (isRaisePending(member)) return 'backups wait until a leader has raised the restored revision';
   // Until then, the history has gaps, and the leases are placeholders.
   return isClosed(member) ? 'backups wait until the migration from etcd has finished' : '';
 }

@@ -29,7 +29,7 @@ export class WipedError extends ConfigError {
 }
 
 export function wipedText(dataDir: string, { memberId }: Seat): string {
-  return `member ${formatId(memberId)} has run with another data directory than ${dataDir}, and must not serve without that data. Remove the member and add it again, with an empty directory: it then catches up under a new id. If the cluster has no quorum without it, run "ctl recover --bump-revision 1000000000" on a member that has its data`;
+  return `member ${formatId(memberId)} has run with another data directory than ${dataDir}, and must not serve without that data. Remove the member and add it again, with an empty directory: it then catches up under a new id. If the cluster has no quorum without it, run "ctl recover" on a member that has its data`;
 }
 
 export function markWiped(dataDir: string, seat: Seat, disk: Disk): Promise<void> {

@@ -7,7 +7,7 @@ export const ADVICE: Advice = {
   joinSuccessor: (url) =>
     `To join the new cluster, move the data directory away, and start with --join=${url} in place of --initial-cluster or --bootstrap-expect`,
   chooseCluster:
-    'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "ctl recover --bump-revision 1000000000" on its member first',
+    'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "ctl recover" on its member first',
   twoClusters:
     'the machines of --join are two clusters, which share no data; keep one, and start the machines of the other with empty data directories',
   unite:
@@ -25,9 +25,9 @@ export const ADVICE: Advice = {
     'it connects only to machines that its flags name, and has no leader. If the member has moved, give --join the present addresses of the others. For an independent copy, run "ctl recover" on the directory',
   noLeader: (hasDynamicAddresses) =>
     hasDynamicAddresses
-      ? 'More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "ctl recover --bump-revision 1000000000" on a member that has its own'
+      ? 'More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "ctl recover" on a member that has its own'
       : 'Start the other voters. If they were replaced while this member was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "ctl status" says how to recover',
-  recovery: '"ctl recover DATA-DIR --dry-run --bump-revision 1000000000"',
+  recovery: '"ctl recover DATA-DIR --dry-run"',
   secret: '--cluster-secret-file',
   list: '--join and --bootstrap-expect',
   untrusted: (registration) => `give all machines one secret, or run "ctl standby approve ${registration}" as root`,

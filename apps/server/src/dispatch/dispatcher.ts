@@ -27,7 +27,8 @@ import { DenialLog } from '../auth/denial-log.js';
 import { fromState, isRefusal, isRefusedAsRemoved } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { isClosed } from '../member/migration-status.js';
-import { MigrationGate } from '../migration/migration-gate.js';
+import { isRaisePending, untilRaised } from '../member/pending-raise.js';
+import { isDataMethod, MigrationGate } from '../migration/migration-gate.js';
 import { countStream } from './counted-stream.js';
 import { DeferredStream } from './deferred-stream.js';
 import { checkArrival, checkExecution, needsState } from './gates.js';
@@ -105,6 +106,7 @@ export class Dispatcher implements RpcTarget {
       checkArrival(this.#member, method, request, call);
       this.#table.checks.get(method)?.(request);
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
+      if (this.#awaitsRaise(method)) await untilRaised(this.#member, call.timeoutMs);
       checkExecution(this.#member, method, request, call);
       const { revision } = this.#access;
       let answer: object;
@@ -175,7 +177,9 @@ export class Dispatcher implements RpcTarget {
         call.requireLeader === true ? this.#leaderRequired.open(counted, open) : open(counted);
       const serve = (): StreamHandler => {
         checkArrival(this.#member, method, {}, call);
-        return this.#admitStream(method, counted, call, start);
+        const admit = (): StreamHandler => this.#admitStream(method, counted, call, start);
+        if (!this.#awaitsRaise(method)) return admit();
+        return new DeferredStream(counted, untilRaised(this.#member, call.timeoutMs).then(admit));
       };
       if (this.forwarder?.takes(method, {}, call) !== true) return serve();
       const opened = this.forwarder.connect().then((voter) => voter?.stream(method, counted, call) ?? serve());
@@ -231,6 +235,10 @@ export class Dispatcher implements RpcTarget {
       });
     opened.catch((error: unknown) => this.#logIfDenied(method, call, toRpcError(error)));
     return new DeferredStream(sink, opened);
+  }
+
+  #awaitsRaise(method: MethodDescriptor): boolean {
+    return isRaisePending(this.#member) && isDataMethod(method);
   }
 
   /** The answer could lack writes that this member acknowledged before its restart. */

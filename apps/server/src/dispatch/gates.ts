@@ -22,6 +22,7 @@ import type { Call } from '@understudy/rpc-server';
 import { STATE_LOST } from '../member/errors.js';
 import { DETECTORS } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
+import { REVISION_PENDING } from '../member/pending-raise.js';
 import { isDataMethod, refusalByMigration } from '../migration/migration-gate.js';
 import { isNodeLocal, isServedByLearner, refusalByLearner } from './learner-methods.js';
 
@@ -59,6 +60,7 @@ const REFUSALS: Record<GatedCode, (method: MethodDescriptor, call: Call) => RpcS
   'state-lost': () => STATE_LOST,
   learner: refusalByLearner,
   migrating: refusalByMigration,
+  'revision-pending': () => REVISION_PENDING,
   'second-leader': () => ({
     code: StatusCode.UNAVAILABLE,
     text: 'understudy: a copy of this only voter leads more voters; use that cluster, or stop it. Serializable reads still work here',

@@ -205,7 +205,8 @@ export class Generations implements Attachment, Check {
   /** If the data is unusable, it stays as it is, and the next best machine is nominated. */
   async #recover(memberId: number): Promise<void> {
     try {
-      await (this.#options.recover ?? recoverSurvivor)(this.#config.dataDir);
+      // The tokens of a generation have their own clock, so its history can go on.
+      await (this.#options.recover ?? recoverSurvivor)(this.#config.dataDir, { bumpRevision: 0 });
     } catch (err) {
       if (!(err instanceof ConfigError)) throw err;
       this.#deps.logger.error({ err }, 'no new generation can start from the data of this copy');

@@ -23,5 +23,5 @@ export interface GenerationOptions {
   readonly leases: () => ReadonlyMap<string, number>;
   readonly onChange: (change: GenerationChange) => void;
   /** For a disk that is not the system's. Default: `recoverSurvivor`. */
-  readonly recover?: (dataDir: string) => Promise<unknown>;
+  readonly recover?: (dataDir: string, raise: { readonly bumpRevision: number }) => Promise<unknown>;
 }

@@ -8,6 +8,7 @@ import { repeatWithTime } from '@understudy/cluster/internal/machine';
 import { AlarmType } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
+import { isRaisePending } from '../member/pending-raise.js';
 import type { LeaseCheckpoints } from './lease-checkpoints.js';
 
 const CHECK_INTERVAL_MS = 100;
@@ -72,7 +73,7 @@ export class LeaseExpiry {
     const { node, state, config } = this.#member;
     const { lessor } = state.mvcc;
     // During a move from etcd, leases are etcd's to end. Each begins anew when the cluster opens.
-    const decides = node.isLeader && !state.ladder.migration.isClosed;
+    const decides = node.isLeader && !state.ladder.migration.isClosed && !isRaisePending(this.#member);
     if (!decides && lessor.primary) lessor.demote();
     if (!decides || state.applied.term !== node.term) return;
     if (!lessor.primary) lessor.promote(performance.now(), config.electionTimeoutMs, this.#formerTenureMs);

@@ -7,11 +7,13 @@ import { etcdErrors, RpcError, type RpcStatus, StatusCode } from '@understudy/pr
 import { toRpcError } from '@understudy/rpc-server';
 import type { Refusal } from '@understudy/state-machine';
 import { CLOSED_FOR_MIGRATION } from './migration-status.js';
+import { REVISION_PENDING } from './pending-raise.js';
 
 const BY_REASON: Readonly<Record<Reason | Refusal['reason'], RpcStatus>> = {
   'no-space': etcdErrors.noSpace,
   corrupt: etcdErrors.corrupt,
   migrating: CLOSED_FOR_MIGRATION,
+  'revision-pending': REVISION_PENDING,
   compacted: etcdErrors.compacted,
   'future-revision': etcdErrors.futureRevision,
   'lease-not-found': etcdErrors.leaseNotFound,

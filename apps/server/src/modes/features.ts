@@ -9,6 +9,7 @@ import { installLadder, type LadderContext } from '../ladder/install.js';
 import { installLeases } from '../lease/install.js';
 import { installLocks } from '../lock/install.js';
 import { installMaintenance } from '../maintenance/install.js';
+import { installRestoredRevision } from '../maintenance/restored-revision.js';
 import { installMigration } from '../migration/install.js';
 import type { EventRecorder } from '../status/events/event-recorder.js';
 import { installStatus } from '../status/install.js';
@@ -29,6 +30,7 @@ export const FEATURES: Readonly<Record<string, (context: MemberContext) => void>
   maintenance: installMaintenance,
   migration: installMigration,
   reflection: ({ table }) => addReflectionService(table),
+  restore: installRestoredRevision,
   status: installStatus,
   watch: ({ table, member, access }) => addWatchService(table, member, access),
 };

@@ -55,8 +55,9 @@ describe('an image of an only voter', { timeout: 60_000 }, () => {
     await expect(copy.start(`--join=${(await machines.add('other')).peerUrl}`)).rejects.toThrow(/is a copy/);
     expect(await contentOf(copy)).toEqual(content);
     await (await copy.start('--force-new-cluster')).server.joined;
+    const raised = await revisionAt(copy);
     await put(copy, 1);
-    expect([await revisionAt(first), await revisionAt(copy)]).toEqual([1, 2]);
+    expect([await revisionAt(first), await revisionAt(copy)]).toEqual([1, raised + 1]);
   });
 
   it('stands by for the original that --join names, without ever serving', async () => {

@@ -3,13 +3,8 @@ import { readStandbyInfo } from '@understudy/cluster/internal/directory';
 import { ConfigError } from '@understudy/data-dir';
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it } from 'vitest';
-import { ADVICE, adviceFor } from '../../src/config/advice.js';
+import { adviceFor } from '../../src/config/advice.js';
 import type { ClusterDirConfig } from '../../src/config/cluster-dir-options.js';
-
-it('advice to recover a lost quorum raises the revision', () => {
-  for (const text of [ADVICE.chooseCluster, ADVICE.noLeader(true), ADVICE.recovery])
-    expect(text).toContain('--bump-revision');
-});
 
 it('a machine with a cluster folder is told to correct its list, and not flags that it was never given', () => {
   const { list, notAdmitted, noLeader } = adviceFor({ clusterDir: {} as ClusterDirConfig });

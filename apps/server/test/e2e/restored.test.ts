@@ -1,9 +1,10 @@
 // Restores of a cluster of several machines: those that it must not be started from, and one with users.
 import { createReadStream } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
 import { restoreSnapshot } from '@understudy/data-dir';
+import { revisionFloor } from '@understudy/mvcc';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startLoneServer } from '../lone-server.js';
@@ -70,6 +71,45 @@ it('members that were restored with users on form a cluster', { timeout: 60_000 
     await Promise.all(restored.members.map(({ process, clientUrl }) => process.answers(`${clientUrl}/health`)));
     await using client = new Client({ endpoints: restored.endpoints, auth: ROOT });
     expect((await client.auth.status()).enabled).toBe(true);
+  } finally {
+    await restored.stop();
+  }
+});
+
+it('members that restore one file at different times agree on a revision above all earlier ones', {
+  timeout: 90_000,
+}, async () => {
+  const restored = await TestCluster.prepare({ voters: 3, flags: ['--election-timeout=500'] });
+  const [first, second, late] = restored.members as [TestMember, TestMember, TestMember];
+  const at = ({ clientUrl }: TestMember) => new Client({ endpoints: [clientUrl] }, { timeoutMs: 20_000 });
+  let highest = revisionFloor(Date.now());
+  try {
+    for (const round of ['once', 'again']) {
+      for (const { dataDir } of restored.members) await rm(dataDir, { recursive: true, force: true });
+      for (const member of [first, second]) await restore('later', member, restored.members);
+      first.process.start();
+      await first.process.answers(`${first.clientUrl}/livez`);
+      await waitUntil('it says why it is not ready', async () => {
+        const answer = await fetch(`${first.clientUrl}/readyz?verbose`);
+        return /REVISION NOT RAISED/.test(await answer.text());
+      });
+      await first.process.end('SIGKILL');
+      first.process.start();
+      await using client = at(first);
+      const early = client.get('later', { consistency: 'serializable' });
+      second.process.start();
+      expect((await early).header.revision).toBeGreaterThan(highest);
+      const { revision } = (await client.put(round, '')).header;
+      expect(revision).toBeGreaterThan(highest + 1);
+      highest = revision;
+      await expect(client.get('later', { revision: 3 })).rejects.toThrow(/compacted/);
+
+      await restore('later', late, restored.members);
+      late.process.start();
+      await using other = at(late);
+      expect(await other.get(round)).toMatchObject({ kv: { modRevision: revision } });
+      await Promise.all(restored.members.map(({ process }) => process.stop()));
+    }
   } finally {
     await restored.stop();
   }

@@ -153,6 +153,7 @@ const CAUSES: Record<Exclude<ConditionCode, 'unregistered'>, Cause> = {
   'disk-full': (member) => override(member, 'diskFull', () => true),
   NOSPACE: (member) => member.raiseAlarm(AlarmType.NOSPACE),
   CORRUPT: (member) => member.raiseAlarm(AlarmType.CORRUPT),
+  'revision-pending': ({ state }) => override(state.ladder, 'pendingRaise', {}),
   migrating: ({ config }) => override(config, 'awaitMigration', true),
   stale: (member, { server }) => {
     // A learner of the automation that reaches no voter serves all calls itself.

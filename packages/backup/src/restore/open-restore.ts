@@ -1,10 +1,10 @@
 /** Makes a snapshot file of a past state from a chain of backups. It does not change the backups. */
 import { tmpdir } from 'node:os';
-import { packSnapshot, type SnapshotChange } from '@understudy/mvcc';
+import { packSnapshot, recoveredRevision, type SnapshotChange } from '@understudy/mvcc';
 import { type Archive, checkKeys, isFaultOfObject } from '../archive/archive.js';
 import { type ListedTimeline, readCatalog } from '../archive/catalog.js';
 import { BackupError } from '../backup-error.js';
-import type { Backup, Timeline } from '../format/names.js';
+import type { Backup, Point, Timeline } from '../format/names.js';
 import type { RevisionBump } from '../format/notes.js';
 import { type AuthContent, type Policy, readRecords } from '../format/records.js';
 import { isReplacedBy, skippedWritesWarning } from './choose-branch.js';
@@ -19,10 +19,15 @@ import { settingsWarning, timeWarning } from './uncertainty.js';
 
 export interface RestoreOptions extends RestoreTarget {
   /**
-   * Added to the revision, and the history is compacted. 0 keeps the revision and the history. By default, the revision
-   * becomes a multiple of a billion that is at least a billion above every revision under the prefix.
+   * The revision rises above every backup and to a floor from the clock, by at least this much, and the history is
+   * compacted. 0 keeps the revision and the history.
    */
   readonly bumpRevision?: number | undefined;
+  /**
+   * Leaves the raise to `restoreSnapshot` of `@understudy/data-dir`, which needs `highestRevision` for it. The snapshot
+   * then does not depend on the clock, so several members can each make their own. Default false.
+   */
+  readonly defersRaise?: boolean | undefined;
   /**
    * Which users, passwords and roles an earlier state gets, and whether it has authentication enabled. The first two
    * values also read the newest backup.
@@ -46,6 +51,8 @@ export interface Restore {
   readonly timeMs: number;
   /** The revision of the snapshot. */
   readonly raisedRevision: number;
+  /** Of all backups under the prefix. */
+  readonly highestRevision: number;
   readonly keys: number;
   readonly leases: number;
   readonly users: number;
@@ -62,15 +69,12 @@ export interface Restore {
   readonly unknown: readonly ('time' | 'settings' | 'leases' | 'history')[];
   /** Also about other timelines, damaged backups that were not needed, and backups that are not encrypted despite keys. */
   readonly warnings: readonly string[];
-  /** A snapshot file of `@understudy/mvcc`. The same state gives the same bytes. */
+  /** A snapshot file of `@understudy/mvcc`. The same state and `raisedRevision` give the same bytes. */
   snapshot(): AsyncIterable<Uint8Array>;
   /** Frees the temporary copy. */
   close(): Promise<void>;
 }
 
-const BILLION = 1e9;
-/** Half of all safe integers. The other half is left for later writes. */
-const MAX_REVISION = 2 ** 52;
 /** In seconds, for a lease that had ended before any backup saw it. */
 const UNKNOWN_TTL = 60;
 
@@ -91,8 +95,9 @@ export async function openRestore(archive: Archive, options: RestoreOptions = {}
       () => newestAccess(archive, listed, chosen, spool, options),
       options,
     );
-    const revision = raisedRevision(state.revision, listed, options.bumpRevision);
-    const keepsHistory = revision === state.revision;
+    const highestRevision = highestRevisionOf(listed);
+    const revision = options.defersRaise ? state.revision : raisedRevision(state.revision, highestRevision, options);
+    const keepsHistory = options.bumpRevision === 0;
     const compactRevision = keepsHistory ? state.compactRevision : revision;
     const { compact } = keepsHistory ? await survey(history(), compactRevision) : live;
     const { leases, warning: leaseWarning } = leasesOf(state, live.leasesInUse);
@@ -108,7 +113,7 @@ export async function openRestore(archive: Archive, options: RestoreOptions = {}
     return {
       ...{ timeline, revision: state.revision, timeMs: state.timeMs, raisedRevision: revision, policy: state.policy },
       ...{ keys: live.keys, leases: content.leases.length, users: access.users.length },
-      ...{ authEnabled: access.authEnabled, unknown, warnings },
+      ...{ authEnabled: access.authEnabled, highestRevision, unknown, warnings },
       snapshot: () => packSnapshot(content, () => compact(history())),
       close: () => spool.close(),
     };
@@ -282,12 +287,20 @@ function chooseAround(
   }
 }
 
-/** It is rounded, so that members that are restored one after the other agree on it. */
-function raisedRevision(revision: number, listed: readonly ListedTimeline[], bump: number | undefined): number {
-  const highest = listed.flatMap(({ backups }) => backups).reduce((most, each) => Math.max(most, each.revision), 0);
-  const raised = bump === undefined ? (Math.ceil(highest / BILLION) + 1) * BILLION : revision + bump;
-  if (raised <= MAX_REVISION) return raised;
-  throw new BackupError('invalid', `the revision cannot go up to ${raised}; it may come to ${MAX_REVISION}`);
+/** A heartbeat proves later writes even if those cannot be restored. */
+function highestRevisionOf(listed: readonly ListedTimeline[]): number {
+  const points = listed.flatMap(({ backups, heartbeat }): readonly Point[] =>
+    heartbeat ? [...backups, heartbeat] : backups,
+  );
+  return points.reduce((most, { revision }) => Math.max(most, revision), 0);
+}
+
+function raisedRevision(revision: number, highestRevision: number, { bumpRevision }: RestoreOptions): number {
+  try {
+    return recoveredRevision(revision, { bumpRevision, highestRevision }, Date.now());
+  } catch (cause) {
+    throw new BackupError('invalid', (cause as RangeError).message, { cause });
+  }
 }
 
 /** A key whose lease has ended after the target gets that lease back: it would otherwise never expire. */

@@ -74,7 +74,7 @@ const KINDS = {
   'repair-blocked': [
     'critical',
     'has corrupt data, and cannot repair it',
-    'Start any member that is down, and check its free disk space. If no good copy is left, overwrite the keys that its log names and compact (if writes still succeed), or restore a backup, or run "ctl recover --salvage --bump-revision 1000000000".',
+    'Start any member that is down, and check its free disk space. If no good copy is left, overwrite the keys that its log names and compact (if writes still succeed), or restore a backup, or run "ctl recover --salvage".',
   ],
   unreachable: ['warning', 'cannot be reached', 'Check that it runs, and the network to it.'],
   'standbys-unreachable': [

@@ -30,7 +30,6 @@ export interface RecoveryCandidate {
 }
 
 const CHECK_PEERS = 'check that the members reach each other at their peer URLs, and read their logs.';
-const BUMP = '--bump-revision 1000000000';
 const ORDER = 'the highest last term, and among those the highest last index';
 
 /**
@@ -79,11 +78,11 @@ function survivorAdvice(members: readonly RecoveryCandidate[]): string {
     );
   const unknown = members.filter(({ answers, logEnd }) => !answers || logEnd === undefined);
   const notRanked = `The last term of ${namesOf(unknown)} is unknown`;
-  const compareAll = `run "ctl recover DATA-DIR --dry-run" on every data directory that is left. Recover the one with ${ORDER}, and add ${BUMP}.`;
+  const compareAll = `run "ctl recover DATA-DIR --dry-run" on every data directory that is left. Recover the one with ${ORDER}.`;
   if (best === undefined || unknown.some(({ answers }) => answers)) return `${compareAll} ${notRanked}.`;
   if (best.stateLost) return `${compareAll} ${best.name} has the most recent log, but its state is damaged.`;
   return [
-    `run "ctl recover DATA-DIR ${BUMP}" on ${best.name}, which has the most recent log of those that answer (last term ${best.term}, last index ${best.index}).`,
+    `run "ctl recover DATA-DIR" on ${best.name}, which has the most recent log of those that answer (last term ${best.term}, last index ${best.index}).`,
     'It says what may be lost, and asks first.',
     `${notRanked}: if such a data directory is left, first try the command on it with --dry-run, and choose ${ORDER}.`,
   ].join(' ');

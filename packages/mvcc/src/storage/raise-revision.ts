@@ -4,6 +4,7 @@
  * missing writes that the restore has undone.
  */
 import type { Store, StoreWrite } from '@understudy/store';
+import { MAX_RAISED_REVISION } from '../history/recovered-revision.js';
 import { metaKey } from '../records/record-key.js';
 import { RecordKind, type RecordsSum, RunningSum } from '../records/records-sum.js';
 import { decodeMeta, encodeMeta, stateChecksumOf } from '../records/state-record.js';
@@ -22,9 +23,9 @@ export function raiseRevision(store: Store, prefix: number, sum: RecordsSum, by:
   const stored = store.getSync(key);
   const before = stored === undefined ? { revision: FIRST_REVISION, scrubbed: -1 } : decodeMeta(stored);
   const revision = before.revision + by;
-  if (!Number.isSafeInteger(by) || by < 1 || revision > MAX_REVISION) {
+  if (!Number.isSafeInteger(by) || by < 1 || revision > MAX_RAISED_REVISION) {
     throw new RangeError(
-      `the revision cannot go up by ${by}: it is ${before.revision}, and may come to ${MAX_REVISION}`,
+      `the revision cannot go up by ${by}: it is ${before.revision}, and may come to ${MAX_RAISED_REVISION}`,
     );
   }
   const value = encodeMeta({ revision, compacted: revision, scrubbed: before.scrubbed });
@@ -33,6 +34,3 @@ export function raiseRevision(store: Store, prefix: number, sum: RecordsSum, by:
   running.add(RecordKind.meta, 0, 0, stateChecksumOf(value));
   return { write: { type: 'put', key, value }, sum: running.value(), revision };
 }
-
-/** Half of all safe integers. The other half is left for later writes. */
-const MAX_REVISION = 2 ** 52;

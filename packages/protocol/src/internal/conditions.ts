@@ -147,6 +147,13 @@ export const CONDITIONS = {
     problems: ['migration-pending', 'cutover-interrupted'],
     outage: 'Clients are refused until the migration from etcd is complete.',
   },
+  'revision-pending': {
+    meaning: 'several members were restored, and no leader has raised their revision yet',
+    gate: 'execution',
+    blocks: 'data calls',
+    check: 'serializable_read',
+    probes: ['health', 'serializable', 'grpc', 'reader'],
+  },
   stale: {
     meaning: 'a learner or reader is beyond `--max-staleness`',
     blocks: 'serializable reads',

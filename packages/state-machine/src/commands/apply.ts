@@ -8,6 +8,7 @@ import type { AppliedState, Command, Observers, Refusal } from './command.js';
 import { decodeEntry } from './entry.js';
 import { refuseDuringMigration } from './migration.js';
 import { refuse } from './refusal.js';
+import { refuseBeforeRaise } from './restored-revision.js';
 import type { commands, ResultOf } from './table.js';
 
 export type ApplyResult = ResultOf<(typeof commands)[keyof typeof commands]> | Refusal;
@@ -21,7 +22,10 @@ export function applyCommand(
   const beganMs = performance.now();
   const { command, caller, request: bytes } = decodeEntry(entry.data);
   const request = entry.local ?? command.codec.decode(bytes);
-  const reason = refuse(command, request, state.mvcc, caller) ?? refuseDuringMigration(command, state);
+  const reason =
+    refuse(command, request, state.mvcc, caller) ??
+    refuseDuringMigration(command, state) ??
+    refuseBeforeRaise(command, state);
   const result = reason === null ? command.apply(request, state, entry) : { ok: false as const, reason };
   if (result instanceof LongChange) {
     return result.whenDone((done) => observeApplied(command, request, done, observers, beganMs)) as never;

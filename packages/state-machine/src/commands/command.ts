@@ -39,10 +39,10 @@ export interface Codec<Value> {
   decode(bytes: Uint8Array): Value;
 }
 
-/** A valid request that is refused because of permissions, alarms or a move from etcd at the moment in which it is applied. */
+/** A valid request that is refused when it is applied, because of permissions, alarms, a migration or a restore. */
 export interface Refusal {
   readonly ok: false;
-  readonly reason: AuthReason | 'no-space' | 'corrupt' | 'migrating';
+  readonly reason: AuthReason | 'no-space' | 'corrupt' | 'migrating' | 'revision-pending';
 }
 
 /** The state that commands are applied to. */

@@ -23,6 +23,7 @@ import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { setMemoryLimit } from './memory.js';
 import { awaitMigration, migrate } from './migration.js';
+import { setRestoredRevision } from './restored-revision.js';
 
 export const commands = {
   put,
@@ -55,6 +56,7 @@ export const commands = {
   releaseStandby,
   migrate,
   awaitMigration,
+  setRestoredRevision,
 } as const;
 
 export type ResultOf<Row> = Row extends Command<never, infer Result> ? Result : never;

@@ -5,7 +5,7 @@ export interface BackupsRow {
   readonly ownerId: string | null;
   /** The owner of the backups from which the cluster was restored; null if it was not. */
   readonly restoredFrom: string | null;
-  /** How the last restore or recovery raised the revision. No command reads it, and every release keeps it. */
+  /** How the last restore or recovery raised the revision. No result depends on it, and every release keeps it. */
   readonly bump?: { readonly from: number; readonly to: number };
   /** Since version 5. Absent before the first backup, and null after a reset. */
   readonly location?: BackupLocation | null;

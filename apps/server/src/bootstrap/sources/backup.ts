@@ -46,17 +46,18 @@ export async function bootstrapFromBackup(
   if (plan.restoreReason !== undefined) logger.warn(plan.restoreReason);
   const restore = await openSource(deps, config, plan, backup);
   if (restore === null) return false;
-  const { timeline, revision, raisedRevision, timeMs, keys, warnings } = restore;
+  const { timeline, revision, highestRevision, timeMs, keys, warnings } = restore;
   const policy = initialPolicy(restore.policy, config.policySettings, plan.bootstrap.length);
   try {
     for (const warning of warnings) logger.warn(warning);
-    const inherited = { policy, restoredFrom: timeline.ownerId, bump: { from: revision, to: raisedRevision } };
-    await restoreFounder(restore.snapshot(), dataDir, own, inherited, timeline.clusterId);
+    const inherited = { policy, restoredFrom: timeline.ownerId };
+    const source = { highestRevision, sourceClusterId: timeline.clusterId };
+    const raisedRevision = await restoreFounder(restore.snapshot(), dataDir, own, inherited, source);
+    const asOf = new Date(timeMs).toISOString();
+    logger.info({ timeline: timeline.number, revision, raisedRevision, asOf, keys }, 'restored the newest backup');
   } finally {
     await restore.close();
   }
-  const time = new Date(timeMs).toISOString();
-  logger.info({ timeline: timeline.number, revision, raisedRevision, asOf: time, keys }, 'restored the newest backup');
   return true;
 }
 
@@ -114,6 +115,7 @@ async function openChosen(
   try {
     return await openRestore(from, {
       timeline,
+      defersRaise: true,
       temporaryFolder: dataDir,
       onProgress: progressLog(logger),
     });

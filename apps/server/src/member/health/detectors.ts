@@ -8,6 +8,7 @@ import { AlarmType, type AuthState } from '@understudy/mvcc';
 import type { ConditionCode } from '@understudy/protocol/internal';
 import type { Member } from '../member.js';
 import { CLOSED_FOR_MIGRATION, isClosed } from '../migration-status.js';
+import { isRaisePending } from '../pending-raise.js';
 
 export const ROOT = 'root';
 
@@ -25,6 +26,7 @@ export const DETECTORS = {
   NOSPACE: ({ state }) => (state.mvcc.alarms.active(AlarmType.noSpace) ? 'ALARM NOSPACE' : null),
   CORRUPT: ({ state }) => (state.mvcc.alarms.active(AlarmType.corrupt) ? 'ALARM CORRUPT' : null),
   migrating: (member) => (isClosed(member) ? CLOSED_FOR_MIGRATION.text : null),
+  'revision-pending': (member) => (isRaisePending(member) ? 'REVISION NOT RAISED YET' : null),
   'second-leader': ({ findings: { identity } }) =>
     identity.secondLeader?.isAhead ? `SECOND LEADER: ${identity.secondLeader.detail}` : null,
   'auth-pending': (member) => (awaitsRoot(member) ? 'AUTHENTICATION NOT ENABLED YET' : null),

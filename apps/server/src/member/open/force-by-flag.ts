@@ -28,14 +28,16 @@ export async function forceByFlag({ dataDir, backup }: Config, logger: Logger): 
     if (known !== null && known.members.length > 1) {
       throw ConfigError.forFlag(
         'force-new-cluster',
-        `${dataDir} was made a cluster of one already, and members have joined it since; remove the flag. To remove those members, use "ctl recover --bump-revision 1000000000"`,
+        `${dataDir} was made a cluster of one already, and members have joined it since; remove the flag. To remove those members, use "ctl recover"`,
       );
     }
-    logger.warn('--force-new-cluster has no effect any more: this is a new cluster already; remove the flag');
+    logger.warn(
+      '--force-new-cluster has no effect any more: this is a new cluster already; remove the flag. If the directory is an older copy, stop and run "ctl recover"',
+    );
     return;
   }
-  if (backup) await refuseNewerBackups(dataDir, backup);
-  const forced = await recoverSurvivor(dataDir).catch(async (error: unknown) => {
+  const highestRevision = backup ? await refuseNewerBackups(dataDir, backup) : 0;
+  const forced = await recoverSurvivor(dataDir, { highestRevision }).catch(async (error: unknown) => {
     throw await explainDiskFull(error, dataDir, new Ballast(dataDir, 0, logger));
   });
   logger.warn(
@@ -47,17 +49,22 @@ export async function forceByFlag({ dataDir, backup }: Config, logger: Logger): 
       knownCommitted: forced.knownCommitted,
       removed: forced.removed.map(formatId),
     },
-    'made this member a cluster of one by force. Revisions that it lacks are issued again: if clients may have seen any, stop it and run "ctl recover --bump-revision 1000000000"',
+    'made this member a cluster of one by force; remove the flag before other members join',
   );
 }
 
-/** The rule of `ctl recover`. Only that command accepts the loss, since a flag of the server would stay in its settings. */
-async function refuseNewerBackups(dataDir: string, { url, keys }: BackupConfig): Promise<void> {
+/**
+ * The rule of `ctl recover`. Only that command accepts the loss, since a flag of the server would stay in its settings.
+ * Resolves with the highest revision of the backups.
+ */
+async function refuseNewerBackups(dataDir: string, { url, keys }: BackupConfig): Promise<number> {
   const { position } = await inspectRecovery(dataDir, { mode: 'exact' });
   const store = openStore(url);
-  const { mayLoseWrites, findings } = await compareSurvivor({ store, keys }, position).finally(() => store.close());
-  if (!mayLoseWrites) return;
-  const recover = `ctl recover '${dataDir}' --backup-url '${url}' --bump-revision 1000000000`;
+  const { mayLoseWrites, findings, highestRevision } = await compareSurvivor({ store, keys }, position).finally(() =>
+    store.close(),
+  );
+  if (!mayLoseWrites) return highestRevision;
+  const recover = `ctl recover '${dataDir}' --backup-url '${url}'`;
   throw ConfigError.forFlag(
     'force-new-cluster',
     `nothing was changed, since the backups may have writes that this member lacks (${findings.join('; ')}). Remove the flag. "${recover} --dry-run" prints how to restore the backups. To recover this member without what they have, run "${recover} --discard-backed-up-writes"`,
