@@ -32,13 +32,14 @@ export function restoreContents(archive: Archive, options: RestoreOptions): Prom
 
 /** `ctl backup restore` for each voter of a new cluster. Resolves with the error if it is refused. */
 export function restoreDisks(archive: Archive, options: RestoreOptions, voters: number): Promise<Image | BackupError> {
-  return withRestore(archive, options, async (restore) => {
+  return withRestore(archive, { ...options, defersRaise: true }, async (restore) => {
     const inherited = { policy: restore.policy, restoredFrom: restore.timeline.ownerId };
     const common = {
       initialCluster: initialCluster(voters),
       initialClusterToken: undefined,
       checkHash: true,
       inherited,
+      highestRevision: restore.highestRevision,
     };
     const disks: MemoryFiles[] = [];
     for (let number = 1; number <= voters; number++) {

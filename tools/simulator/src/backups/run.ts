@@ -6,7 +6,9 @@
 import { MemoryFiles } from '@understudy/store/testing';
 import { expectTolerance } from '../guarantees/tolerance.js';
 import { eachRound, simulatorOf } from '../runs/steps.js';
+import { Violation } from '../violation.js';
 import { Auditor } from './auditor.js';
+import type { Cluster } from './cluster.js';
 import { addHazard } from './hazards.js';
 import { History } from './history.js';
 import { PLAYS } from './incidents.js';
@@ -50,11 +52,19 @@ async function playIncident(site: AuditedSite, { hazards, incident }: Round): Pr
   }
   await wait();
   site.injected(incident, site.production.name);
+  const before = site.production;
   await PLAYS[incident]({ site, auditor, isCalm: hazards.length === 0, endHazards });
   await endHazards();
   await auditor.expectGood(site.production, 'backups-recover');
+  if (incident === 'recover' || incident === 'disaster') expectHigherRevision(before, site.production);
   await auditor.testPast(beganMs);
   await auditor.testRetention();
+}
+
+function expectHigherRevision(lost: Cluster, { history, name }: Cluster): void {
+  const first = history.moments[0]?.revision ?? 0;
+  if (first <= lost.revision)
+    throw new Violation('tokens-rise', `${name} starts at revision ${first}, after ${lost.revision}`);
 }
 
 async function expectService(site: Site): Promise<void> {

@@ -94,6 +94,8 @@ export class Site extends BaseSite<BackupPlan> {
   }
 
   private record(state: ReplicatedState, index: number): void {
+    // Neither clients nor backups see a restored state before its revision is raised.
+    if (state.ladder.pendingRaise !== null) return;
     const cluster = this.clusters.find(({ machines }) => machines.some(({ isCurrent }) => isCurrent));
     cluster?.history.record(index, this.clock.now, () => contentsOfMember(state));
   }

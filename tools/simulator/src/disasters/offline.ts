@@ -7,7 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
+import { formatId } from '@understudy/cluster/internal/tables';
 import { type RestoreOptions, recoverSurvivor, restoreSnapshot } from '@understudy/data-dir';
+import type { RevisionRaise } from '@understudy/mvcc';
 import { openLevelStore, type Store, type StoreRecord, type StoreWrite } from '@understudy/store';
 import { MemoryFile, MemoryFiles, MemoryMedium } from '@understudy/store/testing';
 import { replaceFile } from '../lives/member-files.js';
@@ -19,23 +21,34 @@ export type NewCluster = Pick<RestoreOptions, 'initialCluster' | 'initialCluster
 
 const PAGE_RECORDS = 1_000;
 
-/** `ctl snapshot restore`, onto an empty disk. */
-export function restored({ config, name }: Machine, file: Uint8Array, cluster: NewCluster): Promise<MemoryFiles> {
-  const flags = { ...cluster, name, initialAdvertisePeerUrls: config.advertisePeerUrls.join(), checkHash: true };
-  return afterCommand((dataDir) => restoreSnapshot(Readable.from([file]), { ...flags, dataDir }));
-}
+/** Is told the id of the new cluster, in hexadecimal. */
+type OnCluster = (clusterId: string) => void;
 
-/** `ctl recover` */
-export function recovered({ files }: Machine): Promise<MemoryFiles> {
+/** `ctl snapshot restore`, onto an empty disk. */
+export function restored(
+  { config, name }: Machine,
+  file: Uint8Array,
+  cluster: NewCluster,
+  onCluster: OnCluster,
+): Promise<MemoryFiles> {
+  const flags = { ...cluster, name, initialAdvertisePeerUrls: config.advertisePeerUrls.join(), checkHash: true };
   return afterCommand(async (dataDir) => {
-    await copyOut(files, DATA_DIR, dataDir);
-    await recoverSurvivor(dataDir);
+    onCluster((await restoreSnapshot(Readable.from([file]), { ...flags, dataDir })).clusterId);
   });
 }
 
-/** The same, on the disk of a process that has closed its member. */
+/** `ctl recover` */
+export function recovered({ files }: Machine, raise: RevisionRaise = {}, onCluster?: OnCluster): Promise<MemoryFiles> {
+  return afterCommand(async (dataDir) => {
+    await copyOut(files, DATA_DIR, dataDir);
+    const { clusterId } = await recoverSurvivor(dataDir, raise);
+    onCluster?.(formatId(clusterId));
+  });
+}
+
+/** The recovery of a new generation, on the disk of a process that has closed its member. */
 export async function recoverInPlace(machine: Machine): Promise<void> {
-  const result = await recovered(machine);
+  const result = await recovered(machine, { bumpRevision: 0 });
   const install = (path: string): void => {
     machine.files.set(path, result.get(path) ?? 'folder');
     for (const name of result.names(path)) install(`${path}/${name}`);

@@ -15,6 +15,7 @@ import type { Random } from '../random.js';
 import { bytesOf, rangeOf } from '../state/requests.js';
 import type { Violation } from '../violation.js';
 import { type Answer, type Identity, OneStore, type Question } from './one-store.js';
+import { TokensRise } from './tokens-rise.js';
 
 const MEAN_PAUSE_MS = 300;
 const TIMEOUT_MS = 2_000;
@@ -22,6 +23,7 @@ const KINDS = ['put', 'put', 'read', 'stale-read'] as const;
 
 export class Probes {
   readonly oneStore = new OneStore();
+  readonly tokens = new TokensRise();
   violation: Violation | null = null;
   answered = 0;
   /** From now on, a cluster id may follow from flags or from a file, and so be that of an earlier founding. */
@@ -49,11 +51,13 @@ export class Probes {
   /** Null if the request has failed. */
   async ask(machine: Machine, kind: Question['kind']): Promise<Answer | null> {
     const question = this.oneStore.ask(kind);
+    const { bounds } = this.tokens;
     const answer = await machine.call((peer) => this.call(machine, peer, kind)).catch(() => null);
     if (answer === null) return null;
     this.answered++;
     try {
       this.oneStore.answered(question, answer);
+      if (kind !== 'stale-read') this.tokens.answered(bounds, answer);
     } catch (error) {
       this.violation ??= error as Violation;
     }

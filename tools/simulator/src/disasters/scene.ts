@@ -1,6 +1,7 @@
 /** The steps of a disaster, and those of an operator who follows the manual afterwards. Each lets the time pass. */
 import { expectTolerance } from '../guarantees/tolerance.js';
 import { Writes } from '../guarantees/writes.js';
+import { MAX_SKEW_MS } from '../lives/age.js';
 import { DirectClient } from '../machines/direct-client.js';
 import { initialCluster } from '../machines/first-flags.js';
 import type { Fleet } from '../machines/fleet.js';
@@ -106,21 +107,31 @@ export class Scene {
   /** The machine does not run afterwards. */
   async restore(machine: Machine, { file }: Backup): Promise<void> {
     this.tell(`${machine.name} is restored from a file of ${file.length} bytes`);
-    machine.wipe(await restored(machine, file, this.newCluster));
+    const onCluster = await this.prepareCommand();
+    machine.wipe(await restored(machine, file, this.newCluster, onCluster));
   }
 
   /** As the only member. The machine does not run afterwards. */
   async restoreAlone(machine: Machine, { file }: Backup): Promise<void> {
     this.tell(`${machine.name} is restored as a cluster of one`);
     const cluster = { ...this.newCluster, initialCluster: `${machine.name}=${machine.config.advertisePeerUrls}` };
-    machine.wipe(await restored(machine, file, cluster));
+    const onCluster = await this.prepareCommand();
+    machine.wipe(await restored(machine, file, cluster, onCluster));
   }
 
   /** The machine does not run afterwards. */
   async recover(machine: Machine): Promise<void> {
     this.tell(`${machine.name} is made a cluster of one`);
     machine.kill();
-    machine.wipe(await recovered(machine));
+    const onCluster = await this.prepareCommand();
+    machine.wipe(await recovered(machine, {}, onCluster));
+  }
+
+  /** An operator takes longer from one restore to the next than the clocks of two machines differ. */
+  private async prepareCommand(): Promise<(clusterId: string) => void> {
+    const onCluster = this.probes.tokens.expectSuccessor();
+    await this.wait(2 * MAX_SKEW_MS, 2 * MAX_SKEW_MS);
+    return onCluster;
   }
 
   /** Waits until one of these machines answers a linearizable read. */

@@ -18,7 +18,7 @@ const UPTIMES_MS = [0, 0, 2 ** 31, 2 ** 32, 3_650 * DAY_MS];
 /** The time in which a clock passes its limit. */
 const SOON_MS = 20_000;
 /** Between a machine's time of day and the true one. */
-const MAX_SKEW_MS = 2_000;
+export const MAX_SKEW_MS = 2_000;
 
 export function drawAge(random: Random): Age {
   const below = (most: number): number => random.pick(LIMITS) - random.integer(0, most);

@@ -3,6 +3,7 @@
 import type { RaftNodeOptions } from '@understudy/raft-node';
 import { DISASTER_NAMES, type DisasterName } from '../disasters/disasters.js';
 import { FOUNDINGS, type Founding } from '../machines/first-flags.js';
+import { COMMON_CLOCKS } from '../machines/virtual-process.js';
 import { Random } from '../random.js';
 import { PROMOTE_MAX_LAG } from '../setup.js';
 import { type Age, drawAge, drawEpochMs } from './age.js';
@@ -61,7 +62,8 @@ export function lifeSetupOf(seed: number): LifeSetup {
     disaster,
     founding: random.pick(FOUNDINGS),
     age: random.chance(0.35) ? drawAge(random) : null,
-    epochMs: drawEpochMs(random),
+    // A restore takes its revision from the clock, so the machines must have the time of the operator's commands.
+    epochMs: disaster === null ? drawEpochMs(random) : COMMON_CLOCKS.epochMs,
     former: drawFormer(random, isMixed ? slots : []),
   };
 }

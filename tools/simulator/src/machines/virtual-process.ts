@@ -13,7 +13,7 @@ export interface ProcessClocks {
 }
 
 /** Of the driver of the simulation, and of processes that have none of their own. */
-export const COMMON_CLOCKS: ProcessClocks = { monotonicMs: 0, epochMs: 1_700_000_000_000 };
+export const COMMON_CLOCKS: ProcessClocks = { monotonicMs: 0, epochMs: 1_800_000_000_000 };
 
 export class VirtualProcess {
   /** The process whose code runs now; null for the driver of the simulation. */

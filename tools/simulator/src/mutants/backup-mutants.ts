@@ -14,6 +14,17 @@ const BACKUPS: readonly Omit<Mutant, 'runs'>[] = [
     ],
   },
   {
+    name: 'revision-kept',
+    mistake: 'a restore or recovery keeps the revision, and so issues lost ones again',
+    edits: [
+      {
+        file: 'packages/mvcc/src/history/recovered-revision.ts',
+        find: 'if (bump === 0) return revision;',
+        replace: 'if (!bump) return revision;',
+      },
+    ],
+  },
+  {
     name: 'users-at-next-poll',
     mistake: 'a change of users is recorded after the writes that follow it',
     edits: [

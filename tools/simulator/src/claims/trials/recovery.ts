@@ -49,11 +49,15 @@ async function recoverSurvivor(site: Site, state: ClusterState, status: ClusterS
   const survivor = advisedSurvivor(site, state, status);
   const left = inventory.running.filter(({ peer }) => peer !== null);
   const copies = await fleet.done(Promise.all(left.map((member) => writes.keysAt(member, { serializable: true }))));
+  const seen = [...writes.acknowledged.values()].reduce((most, revision) => Math.max(most, revision), 0);
   writes.keepOnly(new Set(copies.flatMap((keys) => [...(keys ?? [])])));
   for (const member of left) member.kill();
   inventory.images = [];
   inventory.reinstall(survivor, null, await recovered(survivor));
   await site.expectService('recover-advice', `${survivor.name} was recovered as advised`);
+  const revision = survivor.peer?.state.mvcc.revision ?? Infinity;
+  if (revision <= seen)
+    throw new Violation('tokens-rise', `${survivor.name} goes on at revision ${revision}, after ${seen}`);
   site.confirmed('recover-advice');
   if (site.setup.deployment !== 'replicas') await fleet.set(`activeSize=${site.setup.voters}`);
   for (const machine of inventory.machines) if (!machine.running) inventory.reinstall(machine);
