@@ -56,6 +56,8 @@ async function askOtherServer(endpoint: string, options: AskOptions): Promise<Ma
 async function send(url: URL, { tls, timeoutMs, signal }: AskOptions, body?: string) {
   const options = { ...tls, method: body === undefined ? 'GET' : 'POST', agent: false, timeout: timeoutMs, signal };
   const request = (url.protocol === 'http:' ? requestHttp : requestHttps)(url, options);
+  // A failure after the response has begun ends its body too.
+  request.on('error', () => undefined);
   request.on('timeout', () => request.destroy(new Error(`no answer within ${timeoutMs} ms`))).end(body);
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   return { status: response.statusCode, body: await text(response) };

@@ -40,7 +40,7 @@ export class FolderHosts {
   /** Starts the machines as a cluster of so many voters with quick failovers, and writes one key. */
   async deploy(machines = this.all, voters = 3): Promise<void> {
     for (const n of machines) this.start(n);
-    expect(await this.ctl(1, 'bootstrap')).toMatchObject({ code: 0 });
+    await this.sees(1, 'bootstrap', /The cluster (has started|runs already)/);
     await this.sees(1, 'put hello world', /OK/);
     await this.sees(1, `policy set activeSize=${voters} failoverAfter=2s stabilizationTime=1s`, /activeSize=/);
     await this.sees(
