@@ -95,13 +95,15 @@ export async function inspectRecovery(dataDir: string, { mode }: Pick<RecoveryOp
   const survivor = {
     ...forced,
     memberId: report.identity?.memberId ?? forced.memberId,
+    // After an earlier recovery, the forced log names the directory's first cluster instead.
+    formerClusterId: report.identity?.clusterId ?? forced.formerClusterId,
     revision,
     ...(losses && { salvage: { ...losses, originals: join(dataDirectoryOf(owner ?? dataDir).member, ORIGINALS) } }),
     damage: damage === null ? null : `${damage.what} ${damage.where}: ${damage.detail}`,
     acknowledgedIndex: Math.max(forced.lastIndex, acknowledged?.lastIndex ?? 0, recovery?.highWaterIndex ?? 0),
   };
   const position = {
-    clusterId: formatId(forced.formerClusterId),
+    clusterId: formatId(survivor.formerClusterId),
     ownerId: backups.ownerId,
     location: backups.location ?? null,
     revision,

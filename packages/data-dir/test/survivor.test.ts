@@ -16,7 +16,7 @@ import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { findStoppedMember } from '../src/data-directory.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
-import { inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
+import { inspectRecovery, inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
 import { smallSnapshot } from './small-snapshot.js';
 
 const RAISED = expect.toSatisfy((revision: number) => revision > 1e12);
@@ -58,6 +58,14 @@ it('becomes a cluster of one', async () => {
   await recoverSurvivor(dataDir);
   expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: RAISED });
   expect(await readdir(dataDir)).toEqual(['member']);
+});
+
+it('is compared with the backups of its present cluster, also after an earlier recovery', async () => {
+  const { clusterId } = await recoverSurvivor(dataDir);
+  expect(await inspectRecovery(dataDir, { mode: 'exact' })).toMatchObject({
+    survivor: { formerClusterId: clusterId },
+    position: { clusterId: formatId(clusterId) },
+  });
 });
 
 it('remembers the cluster id of each recovery', async () => {
