@@ -130,6 +130,22 @@ test('a drill never locks out production, and a restore asks however the drill e
   cluster.put('b', '');
   await writer.changesNow();
   await expect(restored(archive)).rejects.toMatchObject({ reason: 'branches' });
+  expect((await verifyBackups(archive)).warnings).toEqual([expect.stringMatching(/timeline 1 .* timeline 2 /)]);
+});
+
+test('a recovered cluster does not compete with its predecessor because a rival of that one was removed', async () => {
+  const { archive, cluster, writer } = await production();
+  await (await newCluster({ ownerId: 'b'.repeat(16), restoredFrom: 'a'.repeat(16) })).backUp(archive);
+  cluster.put('a', '');
+  await writer.fullNow();
+  await writer.changesNow();
+  await rm(join(archive.folder, '000002'), { recursive: true });
+  const markers = join(archive.folder, 'timelines');
+  await rm(join(markers, (await readdir(markers)).sort().at(-1) as string));
+
+  const successor = await newCluster({ clusterId: 'd'.repeat(16) });
+  await successor.backUp(archive);
+  expect((await restored(archive)).timeline.number).toBe(3);
 });
 
 test.each([

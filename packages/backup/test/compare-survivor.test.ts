@@ -110,3 +110,14 @@ test('a survivor that was recovered already can be recovered again', async () =>
   await writer.changesNow();
   expect(await verdict(archive, { ...survivor, clusterId: OTHER })).toMatch(/^allowed/);
 });
+
+test('a cluster that ran at the same time stops the recovery, but is not offered for a restore', async () => {
+  const { archive, cluster, writer } = await production();
+  await continueWith(archive, { clusterId: OTHER });
+  cluster.put('later', '');
+  await writer.fullNow();
+  await writer.changesNow();
+  const survivor = await positionOf(cluster);
+  expect(await verdict(archive, survivor)).toMatch(/^refused for undefined: .*timeline 2 .*at the same time/);
+  expect(await verdict(archive, { ...survivor, revision: 1 })).toMatch(/^refused for 1: /);
+});

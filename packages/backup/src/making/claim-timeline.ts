@@ -4,6 +4,7 @@
  * a later listing shows no rival.
  */
 import { type Archive, listMarkers, UNKNOWN_ID } from '../archive/archive.js';
+import { listHeartbeats } from '../archive/heartbeats.js';
 import { BackupError } from '../backup-error.js';
 import { seal } from '../format/envelope.js';
 import { type Timeline, timelineName } from '../format/names.js';
@@ -35,7 +36,7 @@ export async function claimTimeline(
   signal: AbortSignal,
 ): Promise<Timeline> {
   const { store } = archive;
-  const timeline = { number: (timelines.at(-1)?.number ?? 0) + 1, ownerId, clusterId };
+  const timeline = { number: (await highestNumber(archive, timelines, signal)) + 1, ownerId, clusterId };
   await putMarker(archive, timelineName(timeline), signal);
   // Of two clusters that claim one number, at least one sees the other here, and withdraws.
   const rival = rivalOf(timeline, await listMarkers(archive, signal));
@@ -43,6 +44,13 @@ export async function claimTimeline(
   await store.delete(timelineName(timeline), signal);
   const text = `cluster ${rival.clusterId} has started backups at ${store.url} at the same time; ${OTHER_PREFIX}`;
   throw new BackupError('other-cluster', text);
+}
+
+/** A removed timeline counts while a heartbeat names it. Its number would make the next one a rival of that cluster. */
+async function highestNumber({ store }: Archive, timelines: readonly Timeline[], signal: AbortSignal): Promise<number> {
+  const last = timelines.at(-1)?.number ?? 0;
+  const heartbeats = last === 0 ? [] : await listHeartbeats(store, last, signal);
+  return Math.max(last, ...heartbeats.map(({ newestTimeline }) => newestTimeline));
 }
 
 /** Writes an object whose name is all that matters. It is not encrypted. */

@@ -6,8 +6,11 @@ import { type Archive, isFaultOfObject, readProvenance, UNKNOWN_ID } from '../ar
 import { type ListedTimeline, readCatalog } from '../archive/catalog.js';
 import { BackupError } from '../backup-error.js';
 import type { Point, Timeline } from '../format/names.js';
+import { isReplacedBy } from '../restore/choose-branch.js';
 import { isoTime } from '../restore/iso-time.js';
 import type { BackupLocation } from './ledger.js';
+
+const RIVAL_NOTE = `. That cluster ran at the same time as this member's, so restore its timeline only if it was production`;
 
 /** A stopped member, after all entries of its log are applied. */
 export interface SurvivorPosition {
@@ -29,7 +32,7 @@ export interface SurvivorComparison {
   readonly findings: readonly string[];
   /** False only if the member has everything that the backups have. */
   readonly mayLoseWrites: boolean;
-  /** The last timeline that may have more than the member; undefined if none was found. */
+  /** The last timeline that continues the member's history, and may have more; undefined if none was found. */
   readonly newerTimeline?: number | undefined;
   /** Of all timelines; 0 if none was read. */
   readonly highestRevision: number;
@@ -84,20 +87,25 @@ async function compare(
   // The timelines before the one in the ledger are histories that the cluster has left.
   const first = catalog.find(({ timeline }) => isInLedger(timeline, survivor)) ?? own[0];
   const findings: string[] = [];
+  let mayLoseWrites = false;
   let newerTimeline: number | undefined;
   for (const listed of first === undefined ? [] : catalog.slice(catalog.indexOf(first))) {
     const { timeline, end, lastAliveMs } = listed;
     if (listed === first && !own.includes(listed)) continue;
+    const isRival = !own.includes(listed) && first !== undefined && !isReplacedBy(first, listed);
     const { isNewer, text } = own.includes(listed)
       ? ownVerdict(listed, survivor)
       : await laterVerdict(archive, listed, survivor, signal);
-    if (isNewer) newerTimeline = timeline.number;
+    mayLoseWrites ||= isNewer;
+    // Either of two clusters that ran at the same time may be production.
+    if (isNewer && !isRival) newerTimeline = timeline.number;
+    const note = isNewer && isRival ? RIVAL_NOTE : '';
     findings.push(
-      `${text}; timeline ${timeline.number} ends at revision ${end.revision}, as of ${isoTime(lastAliveMs)}`,
+      `${text}; timeline ${timeline.number} ends at revision ${end.revision}, as of ${isoTime(lastAliveMs)}${note}`,
     );
   }
   if (findings.length === 0) findings.push(`${archive.store.url} has none of cluster ${survivor.clusterId}`);
-  return { findings, mayLoseWrites: newerTimeline !== undefined, newerTimeline, highestRevision };
+  return { findings, mayLoseWrites, newerTimeline, highestRevision };
 }
 
 type EndedTimeline = ListedTimeline & { readonly end: Point };

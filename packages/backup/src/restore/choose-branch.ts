@@ -16,12 +16,17 @@ export function chooseBranch(candidates: readonly ListedTimeline[]): {
   previous: ListedTimeline | undefined;
 } {
   const chosen = candidates.at(-1) as ListedTimeline;
-  const rivals = candidates.slice(0, -1).filter((each) => !isReplacedBy(each, chosen));
-  if (rivals.length > 0) {
-    const text = `the backups have branches whose clusters ran at the same time: ${[...rivals, chosen].map(describe).join(', and ')}`;
-    throw new BackupError('invalid', text, { reason: 'branches' });
-  }
+  const conflict = describeBranches(candidates);
+  if (conflict !== null) throw new BackupError('invalid', conflict, { reason: 'branches' });
   return { chosen, previous: candidates.at(-2) };
+}
+
+/** Null unless the last of these timelines has a rival. They are ascending. */
+export function describeBranches(timelines: readonly ListedTimeline[]): string | null {
+  const last = timelines.at(-1);
+  const rivals = timelines.slice(0, -1).filter((each) => last !== undefined && !isReplacedBy(each, last));
+  if (last === undefined || rivals.length === 0) return null;
+  return `the backups have branches whose clusters ran at the same time: ${[...rivals, last].map(describe).join(', and ')}`;
 }
 
 export function isReplacedBy(earlier: ListedTimeline, later: ListedTimeline): boolean {

@@ -5,7 +5,7 @@ import { cutOff, linksOf } from '../archive/chains.js';
 import { unseal } from '../format/envelope.js';
 import type { Backup, Point } from '../format/names.js';
 import { readRecords } from '../format/records.js';
-import { isReplacedBy } from './choose-branch.js';
+import { describeBranches, isReplacedBy } from './choose-branch.js';
 import { HistoryCheck, overlap } from './history-check.js';
 import { Replay } from './replay.js';
 import { withRetries } from './with-retries.js';
@@ -23,7 +23,10 @@ export interface Verified {
   readonly newest: (Point & { readonly timeline: number }) | null;
   /** One for each backup that is damaged or cannot be decrypted, for each gap, and wherever two histories meet. */
   readonly faults: readonly string[];
-  /** One for each replaced timeline whose key is not given. Its last chain outlasts the retention, and so a rotated key. */
+  /**
+   * One for competing timelines, and one for each replaced timeline whose key is not given. Its last chain outlasts the
+   * retention, and so a rotated key.
+   */
   readonly warnings?: readonly string[];
 }
 
@@ -70,6 +73,8 @@ export async function verifyBackups(archive: Archive, { onProgress, signal }: Ve
   const warnings = [...keyless].map(
     ([{ timeline }, why]) => `timeline ${timeline.number}, which a later one has replaced, is not verified: ${why}`,
   );
+  const branches = describeBranches(catalog.filter(({ backups }) => backups.length > 0));
+  if (branches !== null) warnings.push(`${branches}. A restore must name one, until the other is removed`);
   return { backups: good.size, bytes: sizeOf([...good]), newest, faults, ...(warnings.length > 0 && { warnings }) };
 }
 
