@@ -199,7 +199,10 @@ describeManual('upgrades and recovery', () => {
         operator.installed.delete(n);
         await operator.server(n).stop();
         await operator.follow(start, { on: [n] });
-        await operator.sees(5, /^(?!.*PROBLEMS).*Healthy.*n4 +standby +ready/s, `${ctl} 10.0.0.1:2379 status`);
+        // The only note is that the cluster version has not risen yet.
+        const isHealthy =
+          /^(?!.*PROBLEMS\n(?! {2}the cluster has version [^\n]*(\n {4}[^\n]*)*\n\n)).*Healthy.*n4 +standby +ready/s;
+        await operator.sees(5, isHealthy, `${ctl} 10.0.0.1:2379 status`);
         await operator.sees(
           5,
           releasesLine(version, [...operator.installed.keys()], machines),

@@ -86,6 +86,12 @@ describe.each([
 });
 
 it('a second bootstrap with equal ids fails on the connection of a learner, and on the peer port', async () => {
+  const bootstrapAgain = async (): Promise<void> => {
+    await voter.wipe();
+    await voter.start(`--initial-cluster=voter=${voter.peerUrl}`);
+    await voter.server.joined;
+  };
+  await bootstrapAgain();
   const own = await ownCluster();
   const logger = createLogger('learner', 'silent', 'json');
   const { verify } = new TargetVerifier({ logger, cluster: () => own, peerDial: () => SYSTEM_DIAL });
@@ -96,9 +102,7 @@ it('a second bootstrap with equal ids fails on the connection of a learner, and 
     return [isReady, await verify(new URL(voter.clientUrl), undefined)];
   };
   expect(await verdicts()).toEqual([true, true]);
-  await voter.wipe();
-  await voter.start();
-  await voter.server.joined;
+  await bootstrapAgain();
   expect((await ownCluster()).clusterId).toBe(own.clusterId);
   expect(await verdicts()).toEqual([false, false]);
 }, 30_000);
