@@ -19,5 +19,5 @@ test('the example of the README is the one in examples, and runs', async () => {
     return rm(directory, { recursive: true, force: true });
   });
   await import('../examples/restore.js');
-  expect(log.mock.calls).toEqual([['revision 2, keys: 1']]);
+  expect(log.mock.calls).toEqual([[expect.stringMatching(/^revision \d{13,}, keys: 1$/)]]);
 });

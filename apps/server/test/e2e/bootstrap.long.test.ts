@@ -237,7 +237,7 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     expect(await hasKey(a, true)).toBe(true);
   });
 
-  it('a wiped voter that was refused bootstraps nothing later, when no other answers', async () => {
+  it('a wiped voter that was refused bootstraps nothing later, even if the others are empty', async () => {
     const [a, b, c] = await three();
     await wipe(a);
     await kill(b);
@@ -246,7 +246,8 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     expect(await a.process.exited()).toMatchObject({ code: 1 });
     await kill(c);
     start(a);
-    expect(await a.process.exited()).toMatchObject({ code: 1 });
+    const exit = await answerAsEmpty(b.peerUrl, () => answerAsEmpty(c.peerUrl, () => a.process.exited()));
+    expect(exit).toMatchObject({ code: 1 });
     expect(a.process.output).toMatch(/delete \S+wiped/);
   });
 });

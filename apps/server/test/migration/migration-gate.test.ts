@@ -16,7 +16,10 @@ const CLOSED = { text: CLOSED_FOR_MIGRATION.text };
 function lateMember(flags = {}): Member {
   const config = { initialRootPassword: null, ...flags };
   const mvcc = { revision: 1, auth: { enabled: false, revision: 1 }, stats: () => ({ leases: 0 }) };
-  const state = Object.assign(new EventEmitter(), { mvcc, ladder: { migration: { isClosed: false, record: null } } });
+  const state = Object.assign(new EventEmitter(), {
+    mvcc,
+    ladder: { migration: { isClosed: false, record: null }, pendingRaise: null },
+  });
   const metrics = { rpcs: new RpcCounts() };
   const findings = { isWithheld: () => false, identity: { secondLeader: null } };
   return { state, config, metrics, findings, node: new EventEmitter(), replay: { over: true } } as unknown as Member;
