@@ -24,6 +24,7 @@ import {
   bootstrapOptions,
   joinAsAdded,
   namesInitialMembers,
+  refuseSeparateRestores,
   startAlone,
   startAsInitialMember,
   waitForInitialMembers,
@@ -85,7 +86,8 @@ function decideByFlags(answers: Answers | null, config: DecisionOptions): Decisi
   if (answers === null) return ASK;
   const decision = findPlace(answers, config);
   if (decision.kind !== 'bootstrap') return decision;
-  return refuseIfRemembered(decision.clusterId, answers) ?? waitForInitialMembers(answers, config) ?? decision;
+  const refusal = refuseIfRemembered(decision.clusterId, answers) ?? refuseSeparateRestores(decision, config);
+  return refusal ?? waitForInitialMembers(answers, config) ?? decision;
 }
 
 function findPlace(answers: Answers, config: DecisionOptions): Decision {

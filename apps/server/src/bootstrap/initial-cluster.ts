@@ -19,7 +19,7 @@ import {
   type MemberView,
   parseId,
 } from '@understudy/cluster/internal/tables';
-import { clusterFromFlags, type InitialMember } from '@understudy/data-dir';
+import { ConfigError, clusterFromFlags, type InitialMember } from '@understudy/data-dir';
 import { adviceFor } from '../config/advice.js';
 import type { Config } from '../config/config.js';
 import { type Answers, type DecisionOptions, refuse, refuseFlag } from './decision.js';
@@ -107,6 +107,20 @@ export function waitForInitialMembers({ machines, reports }: Answers, config: Co
   const answersOf = ({ peerUrls }: InitialMember) => machines.filter(({ url }) => peerUrls.includes(url));
   const missing = config.initialCluster.map(answersOf).filter((answers) => answers.every((one) => 'cause' in one));
   return waitForAll(missing.flat());
+}
+
+/** With registrations, one machine bootstraps and restores for all. Without them, each would restore by itself. */
+export function refuseSeparateRestores(
+  { bootstrap, founders = {} }: Pick<MemberPlan, 'bootstrap' | 'founders'>,
+  { backup, restoreSource }: Pick<Config, 'backup' | 'restoreSource'>,
+): { readonly kind: 'refuse'; readonly error: ConfigError } | null {
+  const restores = ((restoreSource ?? backup)?.restore ?? 'never') !== 'never' && Object.keys(founders).length === 0;
+  if (!restores || bootstrap.length < 2 || bootstrap.some(({ registration }) => registration)) return null;
+  const error = ConfigError.forFlag(
+    'backup-restore',
+    '--initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "ctl backup restore" on each',
+  );
+  return { kind: 'refuse', error };
 }
 
 export function startAlone({ name, advertisePeerUrls, clusterToken, nonce }: DecisionOptions): MemberPlan {

@@ -7,6 +7,7 @@ import type { RestoreSource } from '../../config/backup-config.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
 import type { Logger } from '../../telemetry/logger.js';
+import { refuseSeparateRestores } from '../initial-cluster.js';
 import { type BackupChoice, type Backups, chooseBackups } from './backup-choice.js';
 import { isNewDirectory } from './backup-directory.js';
 
@@ -36,13 +37,8 @@ export async function bootstrapFromBackup(
   // An initial member that starts late writes the first entries too, but its cluster exists.
   const exists = Object.keys(plan.founders ?? {}).length > 0;
   if (!backup || backup.restore === 'never' || own === undefined || exists || plan.startsEmpty) return false;
-  // With registrations, this machine bootstraps for all, and the others join whatever it bootstraps.
-  if (plan.bootstrap.length > 1 && !own.registration) {
-    throw ConfigError.forFlag(
-      'backup-restore',
-      '--initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "ctl backup restore" on each',
-    );
-  }
+  const refusal = refuseSeparateRestores(plan, config);
+  if (refusal !== null) throw refusal.error;
   if (plan.restoreReason !== undefined) logger.warn(plan.restoreReason);
   const restore = await openSource(deps, config, plan, backup);
   if (restore === null) return false;
