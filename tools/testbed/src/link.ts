@@ -3,8 +3,6 @@ import { EventEmitter } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
 export interface LinkEnds {
-  /** Empty if the dialling process is not a member. */
-  readonly dialler: string;
   readonly to: string;
   readonly peerPort: number;
 }
@@ -17,7 +15,8 @@ export interface Passage {
 }
 
 export class Link extends EventEmitter<{ closed: [] }> {
-  readonly dialler: string;
+  /** Null until it is looked up, and empty if the dialling process is not a member. */
+  dialler: string | null = null;
   readonly to: string;
   readonly #near: Socket;
   readonly #peerPort: number;
@@ -29,9 +28,8 @@ export class Link extends EventEmitter<{ closed: [] }> {
    * `near` is the paused connection of the dialling process; the other side is dialled at the first update without a
    * cut.
    */
-  constructor(near: Socket, { dialler, to, peerPort }: LinkEnds) {
+  constructor(near: Socket, { to, peerPort }: LinkEnds) {
     super();
-    this.dialler = dialler;
     this.to = to;
     this.#near = near;
     this.#peerPort = peerPort;

@@ -10,6 +10,7 @@
  */
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import { freePorts } from './free-ports.js';
 import { Link, type Passage } from './link.js';
 import { ownerOfPort } from './socket-owner.js';
@@ -20,6 +21,12 @@ export interface LinkedMember {
   /** Null while it is not running. */
   readonly pid: number | null;
 }
+
+/** The probes of a first start end sooner. On a busy machine, looking up their diallers would make them time out. */
+const SHORT_LIVED_MS = 100;
+
+const OPEN: Passage = { cut: false, bytesPerSecond: Number.POSITIVE_INFINITY };
+const HELD: Passage = { ...OPEN, cut: true };
 
 interface Door {
   readonly server: Server;
@@ -108,8 +115,16 @@ export class Links {
     }
   }
 
+  /** Under any rule, a link is held until its dialler is known. */
   #tell(link: Link): void {
-    link.update(this.#passage(link.dialler, link.to), this.#passage(link.to, link.dialler));
+    const { dialler, to } = link;
+    if (dialler !== null) link.update(this.#passage(dialler, to), this.#passage(to, dialler));
+    else if (this.#hasRules) link.update(HELD, HELD);
+    else link.update(OPEN, OPEN);
+  }
+
+  get #hasRules(): boolean {
+    return this.#cut.size + this.#slow.size > 0;
   }
 
   #passage(from: string, to: string): Passage {
@@ -119,14 +134,17 @@ export class Links {
 
   async #onDial(door: Door, to: string, peerPort: number, socket: Socket): Promise<void> {
     socket.on('error', () => socket.destroy());
-    const members = [...this.#members.values()].map((member) => member());
-    const pids = members.flatMap(({ pid }) => (pid === null ? [] : [pid]));
-    const pid = await ownerOfPort(socket.remotePort ?? 0, pids);
-    const dialler = members.find((member) => member.pid === pid)?.name ?? '';
-    if (socket.destroyed) return;
-    const link = new Link(socket, { dialler, to, peerPort });
+    const port = socket.remotePort ?? 0;
+    const link = new Link(socket, { to, peerPort });
     door.links.add(link);
     link.once('closed', () => door.links.delete(link));
+    this.#tell(link);
+    if (!this.#hasRules) await setTimeout(SHORT_LIVED_MS);
+    if (socket.destroyed) return;
+    const members = [...this.#members.values()].map((member) => member());
+    const pids = members.flatMap(({ pid }) => (pid === null ? [] : [pid]));
+    const pid = await ownerOfPort(port, pids);
+    link.dialler = members.find((member) => member.pid === pid)?.name ?? '';
     this.#tell(link);
   }
 }
