@@ -29,12 +29,14 @@ async function backUp(member: TestMember, key: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ flags: [URL_FLAG, '--backup-interval=200ms'] });
+  cluster = await TestCluster.start({ flags: [URL_FLAG, '--backup-interval=1h'] });
   [behind, current] = [cluster.member('n1'), cluster.member('n2')];
   await backUp(behind, 'early');
   await ask(behind, 'get', 'early');
   await behind.process.end('SIGKILL');
   await backUp(current, 'late');
+  // A member stores that an entry is committed with a later one, which no backup has yet.
+  for (const _ of [1, 2]) await ask(current, 'lease', 'grant', '600');
   await ask(current, 'get', 'late');
   await Promise.all(cluster.members.map(({ process }) => process.running && process.end('SIGKILL')));
   for (const [live, copy] of folders()) cpSync(live, copy, { recursive: true });
