@@ -84,7 +84,8 @@ export const RUNS: Readonly<Record<string, Run>> = {
 
   'packages/data-dir/examples/restore.ts': async (program) => {
     await saveSnapshot(program, 'backup.db');
-    await prints('revision 2, keys: 1\n')(program);
+    // The upgrade notes name this change: a restore raises the revision.
+    await prints(/^revision \d{13,}, keys: 1\n/)(program);
   },
 
   'packages/etcd-data/examples/copy.ts': async (program) => {
