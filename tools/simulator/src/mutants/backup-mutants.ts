@@ -57,8 +57,8 @@ const BACKUPS: readonly Omit<Mutant, 'runs'>[] = [
     edits: [
       {
         file: 'packages/backup/src/restore/choose-branch.ts',
-        find: 'if (rivals.length > 0) {',
-        replace: 'if (false) {',
+        find: 'if (conflict !== null) throw',
+        replace: 'if (false) throw',
       },
     ],
   },
