@@ -11,7 +11,7 @@ import { retyped } from '../typed-command.js';
 const PROGRESS_BYTES = 64 * 1024 * 1024;
 const PROBE_MS = 1000;
 
-/** Of several endpoints, it uses one that has a quorum. @throws CtlError, ClientError */
+/** Uses an endpoint that has a quorum. @throws CtlError, ClientError */
 export async function* downloadSnapshot(
   context: RunContext,
   { client, flags }: CommandScope,

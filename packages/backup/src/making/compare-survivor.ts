@@ -34,7 +34,7 @@ export interface SurvivorComparison {
   readonly mayLoseWrites: boolean;
   /** The last timeline that continues the member's history, and may have more; undefined if none was found. */
   readonly newerTimeline?: number | undefined;
-  /** Of all timelines; 0 if none was read. */
+  /** The highest revision in any timeline; 0 if none was read. */
   readonly highestRevision: number;
 }
 

@@ -51,7 +51,7 @@ export interface Restore {
   readonly timeMs: number;
   /** The revision of the snapshot. */
   readonly raisedRevision: number;
-  /** Of all backups under the prefix. */
+  /** The highest revision of any backup under the prefix. */
   readonly highestRevision: number;
   readonly keys: number;
   readonly leases: number;

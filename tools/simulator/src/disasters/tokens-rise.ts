@@ -10,7 +10,7 @@ export class TokensRise {
   readonly name = 'tokens-rise';
   /** Each change makes a new map, since a request is judged by the one of the time at which it was sent. */
   bounds: Bounds = new Map();
-  /** Of any cluster. */
+  /** The highest revision at which any cluster has answered. */
   private highest = 0;
 
   /** To be called before a restore or recovery. Returns the function that takes the id of its cluster. */
