@@ -74,9 +74,12 @@ describe.skipIf(whyNot !== undefined || lacks('ip'))('with a late network', { ti
     const site = await LateSite.open(1);
     const machine = site.at(1);
     machine.resolves('127.0.1.1 n1');
-    await machine.address('delete');
     await site.init('n1');
     await site.deploy();
+    await machine.stop();
+    await machine.address('delete');
+    machine.start(site.folderFlag);
+    await machine.joined();
     await machine.address('add');
     await waitUntil('the certificate has the address', () => site.call('10.0.0.1'));
   });
