@@ -17,6 +17,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--dest-insecure-transport',
   '--detail',
   '--discard-backed-up-writes',
+  '--delete-extra-keys',
   '--dry-run',
   '--revert',
   '--salvage',

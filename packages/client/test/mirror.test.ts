@@ -29,13 +29,13 @@ it('a mirror of keys that seldom change can be checked after a compaction', asyn
   expect(await mirror.check()).toMatchObject({ keys: 1, differences: 0 });
 });
 
-it('a copy deletes only those keys under the destination prefix that the source lacks', async () => {
+it('an exact copy deletes only those keys under the destination prefix that the source lacks', async () => {
   await using cluster = await FakeCluster.start();
   await using client = new Client({ endpoints: cluster.endpoints });
   await client.put('from/kept', 'new');
   for (const key of ['to', 'to/kept', 'to/surplus', 'to0']) await client.put(key, 'old');
   const stop = new AbortController();
   const options = { prefix: 'from/', destinationPrefix: 'to/', signal: stop.signal, onProgress: () => stop.abort() };
-  await new Mirror(client, client, options).run();
+  await new Mirror(client, client, { ...options, deleteExtraKeys: true }).run();
   expect((await client.getAll('to')).kvs.map((kv) => kv.text())).toEqual(['old', 'new', 'old']);
 });

@@ -1,14 +1,13 @@
 // make-mirror: copies a prefix of this cluster to another one and keeps it up to date until it is interrupted. Then it
-// reports whether the two are equal.
-import { access, constants, readFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
-import { type Client, Mirror, type MirrorProgress } from '@understudy/client';
+// reports whether the destination has the source's keys.
+import { type Client, ClientError, Mirror, type MirrorProgress } from '@understudy/client';
 import { withJsonIds } from '@understudy/protocol/internal';
 import type { Command } from 'commander';
 import { endpointUrl } from '../client-endpoints.js';
 import { badArgs, CtlError, describeError, ExitCode } from '../exit-code.js';
 import { clientFor, type GlobalFlags } from '../global-flags.js';
 import { lineWriter } from '../io.js';
+import { checkDirectory, type MirrorState, readState, writeState } from '../mirror-state.js';
 import { integerFlag } from '../number-argument.js';
 import { quoted } from '../output/byte-text.js';
 import { type RunContext, withClient } from '../run-context.js';
@@ -27,6 +26,7 @@ interface MirrorFlags {
   rev: number;
   maxTxnOps: number;
   stateFile?: string;
+  deleteExtraKeys?: boolean;
   check: boolean;
 }
 
@@ -51,6 +51,10 @@ export function addMirrorCommand(program: Command, context: RunContext): void {
     .option('--rev <revision>', 'start at this revision, without the initial copy', integerFlag('rev'), 0)
     .option('--max-txn-ops <count>', 'maximum operations per transaction', integerFlag('max-txn-ops'), 128)
     .option('--state-file <file>', 'file that stores the progress, for resuming')
+    .option(
+      '--delete-extra-keys',
+      'make an exact copy: delete all keys under the destination prefix that the source lacks',
+    )
     .option('--no-check', 'do not compare both sides at the end');
   command.action(async (words: string[], flags: MirrorFlags) => {
     const [destination] = words;
@@ -94,20 +98,21 @@ async function mirror(context: RunContext, source: Client, destination: Client, 
   const { io } = context;
   const line = lineWriter(io.stdout);
   const errorLine = lineWriter(io.stderr);
-  const { prefix, stateFile } = flags;
+  const { prefix, stateFile, deleteExtraKeys = false } = flags;
   // commander gives false for --no-dest-prefix under the same name.
   const given = flags.destPrefix as string | boolean | undefined;
   const destinationPrefix = given === false ? '' : typeof given === 'string' ? given : prefix;
   const cluster = (await source.cluster.memberList()).header?.clusterId ?? 0;
   const name = JSON.stringify(withJsonIds({ cluster, prefix, destinationPrefix }));
   const kept = stateFile === undefined ? undefined : await readState(stateFile, name);
-  const afterRevision = flags.rev > 0 ? flags.rev - 1 : kept;
+  let state = await firstState(source, flags, kept);
   let written = 0;
   let saving = Promise.resolve();
   // One write at a time; a failed one does not prevent the next.
   const save = (): Promise<void> => {
     const write = async (): Promise<void> => {
-      if (stateFile !== undefined) await writeState(stateFile, name, made.revision);
+      if (made.revision > 0) state = { phase: 'follow', revision: made.revision, isExact: state?.isExact ?? false };
+      if (stateFile !== undefined && state !== undefined) await writeState(stateFile, name, state);
     };
     saving = saving.then(write, write);
     return saving;
@@ -119,7 +124,9 @@ async function mirror(context: RunContext, source: Client, destination: Client, 
     prefix,
     destinationPrefix,
     maxTxnOps: flags.maxTxnOps,
-    afterRevision,
+    afterRevision: state?.phase === 'follow' ? state.revision : undefined,
+    copyRevision: state?.phase === 'copy' ? state.revision : undefined,
+    deleteExtraKeys,
     signal: io.interrupted,
     onProgress: ({ phase, puts, deletes }: MirrorProgress) => {
       written = puts + deletes;
@@ -127,6 +134,8 @@ async function mirror(context: RunContext, source: Client, destination: Client, 
       errorLine(`copied: ${puts} puts, ${deletes} deletes`);
     },
   });
+  // The next run must know of a copy that this one does not finish.
+  if (state?.phase === 'copy') await save();
   // As in etcdctl: prints at intervals how many keys were written.
   const timer = setInterval(() => {
     line(String(written));
@@ -136,7 +145,13 @@ async function mirror(context: RunContext, source: Client, destination: Client, 
     await made.run();
   } catch (error) {
     await saveOrReport();
-    throw error;
+    if (!(error instanceof ClientError) || error.code !== 'OUT_OF_RANGE') throw error;
+    const where = destinationPrefix === '' ? 'in the whole destination' : `under ${JSON.stringify(destinationPrefix)}`;
+    throw new CtlError(
+      ExitCode.error,
+      `the mirror may have missed deletes: the source has compacted the changes that it needs, and the destination has keys that the source lacks. For an exact copy, add --delete-extra-keys, which deletes all such keys ${where}. To keep them, start again without --state-file and --rev`,
+      { cause: error },
+    );
   } finally {
     clearInterval(timer);
   }
@@ -145,44 +160,28 @@ async function mirror(context: RunContext, source: Client, destination: Client, 
   if (flags.check) await compare(made, errorLine);
 }
 
+/** Undefined if the mirror starts with a copy whose revision nobody needs to know. */
+async function firstState(
+  source: Client,
+  { prefix, rev, stateFile, deleteExtraKeys = false }: MirrorFlags,
+  kept: MirrorState | undefined,
+): Promise<MirrorState | undefined> {
+  if (rev > 0) return { phase: 'follow', revision: rev - 1, isExact: false };
+  if (stateFile === undefined) return undefined;
+  // An exact copy cannot continue one that has kept other keys.
+  if (kept !== undefined && (kept.isExact || !deleteExtraKeys)) return { ...kept, isExact: deleteExtraKeys };
+  const { revision } = (await source.range({ prefix }, { countOnly: true })).header;
+  return { phase: 'copy', revision, isExact: deleteExtraKeys };
+}
+
 async function compare(made: Mirror, errorLine: (text: string) => void): Promise<void> {
-  const { keys, differences, examples, revision, destinationRevision } = await made.check();
+  const { keys, extraKeys, differences, examples, revision, destinationRevision } = await made.check();
   const where = `revision ${revision} here and ${destinationRevision} there`;
   if (differences === 0) {
-    errorLine(`the mirror is verified: ${keys} keys, at ${where}`);
+    const others = extraKeys === 0 ? '' : `; ${extraKeys} other keys of the destination were not compared`;
+    errorLine(`the mirror is verified: ${keys} keys, at ${where}${others}`);
     return;
   }
   const list = examples.map(({ key, kind }) => `${quoted(key)} (${kind})`).join(', ');
   throw new CtlError(ExitCode.error, `${differences} of ${keys} keys differ, at ${where}: ${list}`);
-}
-
-/** @throws CtlError if a file cannot be written there */
-async function checkDirectory(file: string): Promise<void> {
-  try {
-    await access(dirname(file), constants.W_OK);
-  } catch (error) {
-    throw badArgs(`--state-file: ${describeError(error)}`);
-  }
-}
-
-async function readState(file: string, name: string): Promise<number | undefined> {
-  let text: string;
-  try {
-    text = await readFile(file, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new CtlError(ExitCode.error, (error as Error).message);
-  }
-  const [kept, revision] = text.trim().split('\n');
-  const number = Number(revision);
-  if (kept === name && Number.isSafeInteger(number) && number > 0) return number;
-  throw badArgs(`${file} belongs to another mirror: ${JSON.stringify(kept?.slice(0, 200))}`);
-}
-
-/** Precondition: `readState` has accepted the file, so it is absent or belongs to this mirror. */
-async function writeState(file: string, name: string, revision: number): Promise<void> {
-  if (revision === 0) return;
-  const { writeFileAtomic } = await import('@understudy/store');
-  const options = { mode: 0o666, temporaryPath: `${file}.part` };
-  await writeFileAtomic(file, (handle) => handle.writeFile(`${name}\n${revision}\n`), options);
 }

@@ -167,6 +167,27 @@ describe('with a real server', { timeout: START_MS }, () => {
     });
   });
 
+  it("a mirror deletes the destination's own keys only with the flag that it names after a gap", async () => {
+    await using source = new Client({ endpoints: cluster.endpoints });
+    await using there = new Client({ endpoints: other.endpoints });
+    const keys = async () => (await there.getAll('copy/')).kvs.map((kv) => kv.keyText());
+    const state = `--state-file=${join(directory, 'gap')}`;
+    const words = ['make-mirror', '--prefix=gap/', '--dest-prefix=copy/', state, other.endpoints.join()];
+    const copy = (...flags: string[]) => {
+      const abort = new AbortController();
+      return ctl([...words, ...flags], { interrupted: abort.signal, onStderr: () => abort.abort() });
+    };
+    await there.put('copy/own', 'x');
+    await source.put('gap/1', 'x');
+    expect(await copy()).toMatchObject({ code: 0, stderr: expect.stringMatching(/verified: 1 keys.*; 1 other keys/) });
+    await source.delete('gap/1');
+    await source.compact((await source.put('gap/2', 'x')).header.revision);
+    expect(await ctl(words)).toMatchObject({ code: 1, stderr: expect.stringContaining('add --delete-extra-keys') });
+    expect(await keys()).toEqual(['copy/1', 'copy/own']);
+    expect(await copy('--delete-extra-keys')).toMatchObject({ code: 0 });
+    expect(await keys()).toEqual(['copy/2']);
+  });
+
   it.skipIf(lacks('etcd'))('a mirror is made into an etcd, which is detected by its version', async () => {
     const etcd = await TestCluster.start({ kind: 'etcd', voters: 1, flags: ['--log-level=error'] });
     try {

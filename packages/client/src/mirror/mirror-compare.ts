@@ -9,7 +9,10 @@ export interface MirrorCheck {
   /** The revisions that were compared, of the source and of the destination. */
   readonly revision: number;
   readonly destinationRevision: number;
+  /** Number of keys that were compared. */
   readonly keys: number;
+  /** Number of keys that only the destination has. They are compared, and so differ, only with `deleteExtraKeys`. */
+  readonly extraKeys: number;
   /** Number of keys that differ; 0 for a correct mirror. */
   readonly differences: number;
   /** The first ten differences at most. */
@@ -21,6 +24,8 @@ export interface MirrorSides {
   readonly destination: Keyspace;
   readonly keys: MirrorKeys;
   readonly pageKeys: number;
+  /** The destination must have no other keys under its prefix than the source. */
+  readonly isExact: boolean;
 }
 
 /** One key of either side. */
@@ -77,19 +82,22 @@ export async function findDifferences(
   const destinationRevision = header.revision;
   const examples: Difference[] = [];
   let keys = 0;
+  let extraKeys = 0;
   let differences = 0;
   for await (const { key, from, to } of alignKeys(
     sides,
     { source: revision, destination: destinationRevision },
     signal,
   )) {
+    if (to === undefined) extraKeys += 1;
+    if (to === undefined && !sides.isExact) continue;
     keys += 1;
     const kind = kindOf(from, to);
     if (kind === undefined) continue;
     differences += 1;
     if (examples.length < MAX_EXAMPLES) examples.push({ key: Uint8Array.from(key), kind });
   }
-  return { revision, destinationRevision, keys, differences, examples };
+  return { revision, destinationRevision, keys, extraKeys, differences, examples };
 }
 
 function kindOf(from: Uint8Array | undefined, to: Uint8Array | undefined): Difference['kind'] | undefined {

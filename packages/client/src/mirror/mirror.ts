@@ -1,7 +1,7 @@
 // Copies one prefix to another cluster and keeps the copy up to date by a watch. It first copies the state at one
 // revision, page by page, and then applies every change in order, the keys of one revision in one transaction. After a
-// broken connection the watch continues at the same revision. After a compaction the two sides are compared and
-// corrected, including deletes. No other program may write the destination's keys under the prefix.
+// broken connection the copy or the watch continues at the same revision. After a compaction it copies again. It never
+// deletes a key merely because the source lacks it, unless `deleteExtraKeys` asks for that.
 import type { RequestOp } from '@understudy/protocol';
 import { isAborted, sleep } from '@understudy/waiting';
 import { known, type Names } from '../contracts/arguments.js';
@@ -11,7 +11,7 @@ import type { Bytes } from '../kv/key-range.js';
 import { op } from '../kv/txn.js';
 import { compareBytes } from '../runtime/bytes.js';
 import type { WatchEvent } from '../watch/watcher.js';
-import { alignKeys, findDifferences, type MirrorCheck } from './mirror-compare.js';
+import { alignKeys, findDifferences, type MirrorCheck, type MirrorSides } from './mirror-compare.js';
 import { MirrorKeys } from './mirror-keys.js';
 
 export interface MirrorProgress {
@@ -33,6 +33,16 @@ export interface MirrorOptions {
   readonly destinationPrefix?: Bytes | undefined;
   /** The destination already has everything up to this revision of the source: begin with the later changes. */
   readonly afterRevision?: number | undefined;
+  /**
+   * Continues an interrupted first copy, so that no delete since then is missed: the `revision` of its progress. Default:
+   * copy the newest revision. Ignored beside `afterRevision`.
+   */
+  readonly copyRevision?: number | undefined;
+  /**
+   * Makes an exact copy: each copy deletes the keys under the destination's prefix that the source lacks, whoever wrote
+   * them. Default false.
+   */
+  readonly deleteExtraKeys?: boolean | undefined;
   /** Keys that are requested at a time. Default 1000. */
   readonly pageKeys?: number | undefined;
   /** Operations in one transaction, within the destination's limit. Default 128. */
@@ -49,6 +59,8 @@ const NAMES: Names<MirrorOptions> = {
   prefix: true,
   destinationPrefix: true,
   afterRevision: true,
+  copyRevision: true,
+  deleteExtraKeys: true,
   pageKeys: true,
   maxTxnOps: true,
   patienceMs: true,
@@ -69,9 +81,11 @@ export class Mirror {
   private readonly destination: Keyspace;
   private readonly options: MirrorOptions;
   private readonly keys: MirrorKeys;
-  private readonly pageKeys: number;
+  private readonly sides: MirrorSides;
   // everything up to this revision is in the destination; undefined if nothing is known
   private mirrored: number | undefined;
+  // while `mirrored` is undefined: the destination may have keys of this revision, and so needs every later delete
+  private written: number | undefined;
   // of the source: a copy from another cluster would delete what the destination has of this one
   private history: AbortSignal | undefined = undefined;
   private puts = 0;
@@ -82,8 +96,10 @@ export class Mirror {
     this.destination = destination;
     this.options = known(options, NAMES);
     this.keys = new MirrorKeys(options.prefix ?? '', options.destinationPrefix ?? options.prefix ?? '');
-    this.pageKeys = options.pageKeys ?? PAGE_KEYS;
+    const { pageKeys = PAGE_KEYS, deleteExtraKeys = false } = options;
+    this.sides = { source, destination, keys: this.keys, pageKeys, isExact: deleteExtraKeys };
     this.mirrored = options.afterRevision;
+    this.written = options.copyRevision;
   }
 
   /**
@@ -96,7 +112,8 @@ export class Mirror {
 
   /**
    * Runs until the signal is aborted.
-   * @throws ClientError if either side refuses a request, or the source's cluster changes
+   * @throws ClientError if either side refuses a request, or the source's cluster changes. The code is `OUT_OF_RANGE`
+   * only if deletes may have been missed; a mirror with `deleteExtraKeys` repairs that
    */
   async run(): Promise<void> {
     const { signal, patienceMs = PATIENCE_MS } = this.options;
@@ -105,14 +122,19 @@ export class Mirror {
     while (!isAborted(signal)) {
       const before = this.puts + this.deletes;
       try {
-        if (this.mirrored === undefined) await this.copy();
+        if (this.mirrored === undefined) {
+          const revision = await this.revisionToCopy();
+          if (revision === undefined) break;
+          await this.copy(revision);
+        }
         await this.follow();
       } catch (error) {
         if (isAborted(signal)) return;
         this.history?.throwIfAborted();
         if (!(error instanceof ClientError)) throw error;
         if (error.code === 'OUT_OF_RANGE') {
-          // The next events are compacted, so both sides are compared instead.
+          // The next events or pages are compacted, so both sides are compared instead.
+          this.written = this.mirrored ?? this.written;
           this.mirrored = undefined;
           continue;
         }
@@ -123,6 +145,12 @@ export class Mirror {
         await sleep(RETRY_MS, signal ?? NEVER);
       }
     }
+    if (isAborted(signal)) return;
+    throw new ClientError(
+      'OUT_OF_RANGE',
+      `the mirror may have missed deletes: the source has no history after revision ${this.written}, and the destination has keys that the source lacks; deleteExtraKeys deletes them all`,
+      { outcome: 'not-applied' },
+    );
   }
 
   /** Compares both sides, each at one revision; the source at the one that is mirrored. */
@@ -131,20 +159,40 @@ export class Mirror {
     if (revision === undefined) {
       throw new ClientError('FAILED_PRECONDITION', 'nothing is mirrored yet', { outcome: 'not-applied' });
     }
-    const sides = { source: this.source, destination: this.destination, keys: this.keys, pageKeys: this.pageKeys };
-    return findDifferences(sides, revision, signal);
+    return findDifferences(this.sides, revision, signal);
   }
 
-  // Makes the destination equal to the source at one revision; keys that are equal already are not written.
-  private async copy(): Promise<void> {
+  // Undefined if a copy of any revision could leave keys in the destination that the source has deleted.
+  private async revisionToCopy(): Promise<number | undefined> {
     const { signal } = this.options;
-    const { header } = await this.source.range(this.keys.sourceRange, { countOnly: true, signal });
-    const { revision } = header;
-    const sides = { source: this.source, destination: this.destination, keys: this.keys, pageKeys: this.pageKeys };
+    const { written, sides } = this;
+    const { revision } = (await this.source.range(this.keys.sourceRange, { countOnly: true, signal })).header;
+    if (written === undefined || sides.isExact) return revision;
+    if (await this.hasRevision(written)) return written;
+    return (await findDifferences(sides, revision, signal)).extraKeys === 0 ? revision : undefined;
+  }
+
+  private async hasRevision(revision: number): Promise<boolean> {
+    // A range reads revision 0 as the newest one.
+    if (revision === 0) return false;
+    try {
+      await this.source.range(this.keys.sourceRange, { countOnly: true, revision, signal: this.options.signal });
+      return true;
+    } catch (error) {
+      if (error instanceof ClientError && error.code === 'OUT_OF_RANGE') return false;
+      throw error;
+    }
+  }
+
+  // Writes the source's keys of one revision; keys that are equal already are not written.
+  private async copy(revision: number): Promise<void> {
+    const { signal } = this.options;
+    const { sides } = this;
     let ops: RequestOp[] = [];
     let bytes = 0;
     for await (const { key, from, to } of alignKeys(sides, { source: revision }, signal)) {
-      if (from !== undefined && to !== undefined && compareBytes(from, to) === 0) continue;
+      if (to === undefined ? !sides.isExact : from !== undefined && compareBytes(from, to) === 0) continue;
+      this.written = revision;
       const size = key.length + (to?.length ?? 0);
       if (ops.length === this.maxTxnOps || (ops.length > 0 && bytes + size > MAX_TXN_BYTES)) {
         await this.write(ops);

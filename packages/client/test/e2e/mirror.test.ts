@@ -24,6 +24,7 @@ describeWays('a mirror', (way) => {
     readonly mirror: Mirror;
     readonly progress: MirrorProgress[];
     reached(revision: number): Promise<void>;
+    readonly ended: Promise<void>;
     stop(): Promise<void>;
   }
 
@@ -43,6 +44,7 @@ describeWays('a mirror', (way) => {
     return {
       mirror,
       progress,
+      ended: running,
       reached: async (revision) => {
         await expectEventually(`revision ${revision} is mirrored`, () => mirror.revision >= revision, START_MS);
       },
@@ -65,7 +67,7 @@ describeWays('a mirror', (way) => {
     await write(20, 'first');
     await destination.put('to/stale', 'x');
     await destination.put('elsewhere', 'y');
-    const running = start();
+    const running = start({ deleteExtraKeys: true });
     await waitUntil('the copy is made', () => running.progress.some(({ phase }) => phase === 'copy'), START_MS);
     await source.txn({ success: [op.put('from/000', 'second'), op.delete('from/001'), op.put('from/new', 'z')] });
     const { header } = await source.delete('from/002');
@@ -84,6 +86,47 @@ describeWays('a mirror', (way) => {
     const check = await running.mirror.check();
     expect(check.differences).toBe(2);
     expect(check.examples.map(({ kind }) => kind)).toEqual(['other-value', 'missing']);
+  });
+
+  const keysThere = async () => (await destination.getAll('to/')).kvs.map((kv) => kv.keyText());
+
+  it("applies the source's deletes, and neither deletes nor compares other keys", async () => {
+    const copied = await write(2, 'first');
+    await destination.put('to/own', 'x');
+    const running = start();
+    await running.reached(copied);
+    await running.reached((await source.delete('from/000')).header.revision);
+    await running.stop();
+    expect(await keysThere()).toEqual(['to/001', 'to/own']);
+    expect(await running.mirror.check()).toMatchObject({ keys: 1, extraKeys: 1, differences: 0 });
+  });
+
+  it('stops after a compaction only if it may have missed deletes', async () => {
+    const first = start();
+    await first.reached(await write(2, 'first'));
+    await first.stop();
+    const rewritten = await write(3, 'second');
+    await source.compact(rewritten);
+    const second = start({ afterRevision: first.mirror.revision });
+    await second.reached(rewritten);
+    await second.stop();
+    await source.delete('from/000');
+    await source.compact((await source.put('from/new', 'x')).header.revision);
+    for (const options of [{ afterRevision: rewritten }, { copyRevision: rewritten }]) {
+      await expect(start(options).ended).rejects.toMatchObject({ code: 'OUT_OF_RANGE' });
+    }
+    expect(await keysThere()).toEqual(['to/000', 'to/001', 'to/002']);
+  });
+
+  it('misses no delete that was made while its first copy was interrupted', async () => {
+    const copyRevision = await write(2, 'first');
+    await destination.put('to/000', 'first');
+    await destination.put('to/own', 'x');
+    const { header } = await source.delete('from/000');
+    const running = start({ copyRevision });
+    await running.reached(header.revision);
+    await running.stop();
+    expect(await keysThere()).toEqual(['to/001', 'to/own']);
   });
 
   it('continues without a gap after the source was killed in the middle', async () => {
@@ -113,7 +156,7 @@ describeWays('a mirror', (way) => {
     await source.compact(revision);
     const [member] = (clusters[1] as TestCluster).members;
     await member?.process.end('SIGKILL');
-    const resumed = start({ afterRevision: until });
+    const resumed = start({ afterRevision: until, deleteExtraKeys: true });
     member?.process.start();
     const last = await write(2, 'third');
     await resumed.reached(last);
