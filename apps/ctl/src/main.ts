@@ -22,7 +22,7 @@ if (calledCommand(args) === 'user' || args.some((word) => /^--[\w-]*(user|passwo
 }
 const interrupted = new AbortController();
 // The listener is never removed: without one, a signal would end this process and leave the program under a lock running.
-for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+for (const signal of ['SIGINT', 'SIGTERM', ...(calledCommand(args) === 'lock' ? ['SIGHUP', 'SIGQUIT'] : [])]) {
   process.on(signal, () => {
     if (interrupted.signal.aborted) process.exit(INTERRUPTED);
     interrupted.abort();

@@ -27,6 +27,7 @@ const PACKAGES = {
   protoc: 'protobuf-compiler',
   python3: 'python3-venv',
   'redis-server': 'redis-server',
+  script: 'bsdutils',
   'systemd-analyze': 'systemd',
   'systemd-notify': 'systemd',
   'systemd-nspawn': 'systemd-container',

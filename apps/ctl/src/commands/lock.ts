@@ -1,12 +1,10 @@
 // lock and elect: held until the tool is interrupted, or as long as a program runs.
-import { spawn } from 'node:child_process';
-import { constants } from 'node:os';
 import type { Leadership, Lock } from '@understudy/client';
 import { KVService, RangeRequest } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { LOSS_GRACE_MS, runProgram } from '../lock/run-program.js';
 import { inSeconds, integerFlag } from '../number-argument.js';
-import { passOutput } from '../program-output.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 
 const DEFAULT_TTL = 10;
@@ -26,8 +24,8 @@ export function addLockCommands(program: Command, context: RunContext): void {
       'after',
       `
 The program finds UNDERSTUDY_LOCK_KEY and UNDERSTUDY_LOCK_REV in its environment (and the same as ETCD_LOCK_*).
-An interrupt asks it to stop (SIGTERM), and the lock is held until it has; after a second one, or ten minutes, it is
-killed.`,
+An interrupt sends SIGTERM to the program and its descendants, and the lock is held until they have ended; after a
+second one, or ten minutes, they are killed. If the lock is lost, they get SIGTERM, and SIGKILL ${LOSS_GRACE_MS / 1000}s later.`,
     );
   lock.action(async (words: string[], { ttl }: { ttl: number }) => {
     const [name, ...program_] = words;
@@ -49,7 +47,7 @@ killed.`,
           held,
           () => held.release(),
           async () => {
-            if (program_.length > 0) await runProgram(context, program_, held);
+            if (program_.length > 0) await runProgram(context.io, program_, held);
             else {
               await printKey(scope, held.key);
               await interruptOrLoss(context, held.lostSignal);
@@ -122,7 +120,10 @@ async function whileHeld(
   try {
     await body();
   } finally {
-    await giveUp();
+    // The loss matters more than a release that fails for the same reason.
+    await giveUp().catch((error: unknown) => {
+      if (!lostSignal.aborted) throw error;
+    });
   }
   if (lostSignal.aborted) throw new CtlError(ExitCode.interrupted, 'session expired');
 }
@@ -137,38 +138,4 @@ function interruptOrLoss({ io: { interrupted } }: RunContext, lost: AbortSignal)
     if (either.aborted) resolve();
     else either.addEventListener('abort', () => resolve(), { once: true });
   });
-}
-
-async function runProgram({ io }: RunContext, words: readonly string[], lock: Lock): Promise<void> {
-  const [program, ...args] = words as [string, ...string[]];
-  const env: Record<string, string | undefined> = { ...io.env };
-  for (const name of ['UNDERSTUDY', 'ETCD']) {
-    env[`${name}_LOCK_KEY`] = lock.key;
-    env[`${name}_LOCK_REV`] = String(lock.fencingToken);
-  }
-  const failure = await new Promise<CtlError | undefined>((resolve) => {
-    const child = spawn(program, args, { env, stdio: ['inherit', 'pipe', 'pipe'] });
-    const end = (): void => void child.kill('SIGTERM');
-    // If this process cannot wait any longer, the program must not continue without the lock.
-    const kill = (): void => void child.kill('SIGKILL');
-    process.once('exit', kill);
-    const either = AbortSignal.any([io.interrupted, lock.lostSignal]);
-    either.addEventListener('abort', end, { once: true });
-    passOutput(child, io);
-    const ended = (outcome: CtlError | undefined): void => {
-      either.removeEventListener('abort', end);
-      process.removeListener('exit', kill);
-      resolve(outcome);
-    };
-    child.once('error', (error) => ended(new CtlError(ExitCode.error, error.message)));
-    child.once('close', (code, signal) => ended(failureOf(code, signal)));
-  });
-  if (failure !== undefined) throw failure;
-}
-
-/** The exit code is that of the program; if a signal ended it, 128 plus the signal's number, as in a shell. */
-function failureOf(code: number | null, signal: NodeJS.Signals | null): CtlError | undefined {
-  if (code === 0) return undefined;
-  if (signal === null) return new CtlError(code ?? ExitCode.error, `exit status ${code}`);
-  return new CtlError(128 + constants.signals[signal], `signal: ${signal}`);
 }

@@ -42,6 +42,12 @@ export function runCtl(args: readonly string[], env?: NodeJS.ProcessEnv): Promis
   return runProgram(process.execPath, [...CTL, ...args], env);
 }
 
+/** Starts the tool on a terminal of its own. The result's stdin is the keyboard, and its stdout is the screen. */
+export function startCtlOnTerminal(args: readonly string[]): ChildProcess {
+  const line = [process.execPath, ...CTL, ...args].map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
+  return spawn('script', ['--quiet', '--return', '--command', `exec ${line}`, '/dev/null'], { cwd: root });
+}
+
 /** Starts the tool and leaves it running. */
 export function startCtl(args: readonly string[]): ChildProcess {
   return spawn(process.execPath, [...CTL, ...args], { cwd: root });
