@@ -20,6 +20,10 @@ export function withScheme(endpoint: string, tls: boolean): string {
   return tls && !HAS_SCHEME.test(endpoint) ? `https://${endpoint}` : endpoint;
 }
 
+export function usesTls(endpoint: string): boolean {
+  return /^(https:\/\/|wss:\/\/|unixs:(?!\d+$))/.test(endpoint);
+}
+
 /** Converts an endpoint to a URL; it may have the form HOST:PORT. */
 export function endpointUrl(endpoint: string, tls: boolean): string {
   return HAS_SCHEME.test(endpoint) ? endpoint : `${tls ? 'https' : 'http'}://${endpoint}`;
@@ -30,7 +34,7 @@ export function memberEndpoints(
   members: readonly { clientUrls: readonly string[] }[],
   given: readonly string[],
 ): string[] {
-  const scheme = given.some((endpoint) => /^(https|wss|unixs):/.test(endpoint)) ? 'https:' : 'http';
+  const scheme = given.some(usesTls) ? 'https:' : 'http';
   return members.flatMap(({ clientUrls }) => clientUrls).filter((url) => url.startsWith(scheme));
 }
 

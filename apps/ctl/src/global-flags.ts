@@ -1,6 +1,6 @@
 // The flags that every command takes, and the client and printer that follow from them. For a flag that is not given,
 // the environment is read: UNDERSTUDYCTL_<FLAG>, then ETCDCTL_<FLAG>, so that a shell set up for etcdctl works
-// unchanged.
+// unchanged. With a cluster folder, etcdctl's variables do not choose the server or the login.
 
 import { Client, type ClientOptions, type Credentials, type TlsOptions } from '@understudy/client';
 import { parseLongDuration } from '@understudy/membership';
@@ -46,6 +46,8 @@ export interface GlobalFlags {
   readonly clusterDir: string | undefined;
   /** The `machines` of `clusterDir`, once it has been read. */
   readonly machineList?: { readonly file: string; readonly hosts: readonly string[] };
+  /** The variables of etcdctl that are set, and that `clusterDir` replaces. */
+  readonly ignoredVariables: readonly string[];
   readonly writeOut: string;
   readonly hex: boolean;
   readonly dialTimeoutMs: number;
@@ -66,6 +68,8 @@ export interface GlobalFlags {
   readonly password: string | undefined;
   /** Set if the password is from this file of `clusterDir`. */
   readonly passwordFile?: string;
+  /** True if the password of `clusterDir` is not used, because a server would not be verified. */
+  readonly isPasswordWithheld?: boolean;
   /** Empty if there is none. It counts before a user. */
   readonly token: string;
   /** The most that is read from stdin for one request. */
@@ -75,6 +79,12 @@ export interface GlobalFlags {
 const DEFAULT_ENDPOINT = '127.0.0.1:2379';
 /** Far above the default of a server, which refuses what is too large for it. */
 const DEFAULT_REQUEST_BYTES = 64 * 1024 * 1024;
+
+const CONNECTION_VARIABLES = [
+  ...['ENDPOINTS', 'DISCOVERY_SRV', 'DISCOVERY_SRV_NAME', 'INSECURE_DISCOVERY'],
+  ...['CACERT', 'CERT', 'KEY', 'INSECURE_TRANSPORT', 'INSECURE_SKIP_TLS_VERIFY'],
+  ...['USER', 'PASSWORD', 'AUTH_JWT_TOKEN'],
+].map((name) => `ETCDCTL_${name}`);
 
 export function addGlobalFlags(program: Command): void {
   program
@@ -117,7 +127,10 @@ function endpointList(text: string, previous: string[] | undefined): string[] {
 }
 
 /** The flags of this run, with environment and defaults filled in. */
-export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlags {
+export function resolveGlobalFlags(command: Command, variables: Io['env']): GlobalFlags {
+  const clusterDir = clusterDirOf(command, variables);
+  const ignored = clusterDir === undefined ? [] : CONNECTION_VARIABLES;
+  const env = { ...variables, ...Object.fromEntries(ignored.map((name) => [name, undefined])) };
   const flags: RawFlags = command.optsWithGlobals();
   const text = (flag: string, given: string | undefined, fallback: string): string => {
     return given ?? fromEnvironment(env, flag) ?? fallback;
@@ -137,13 +150,13 @@ export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlag
   const on = (name: string, value: boolean | undefined): boolean => {
     return value ?? fromEnvironment(env, name)?.toLowerCase() !== 'false';
   };
-  const clusterDir = clusterDirOf(command, env);
   const tls = secured || clusterDir !== undefined || !on('insecure-transport', flags.insecureTransport);
   duration('keepalive-timeout', flags.keepaliveTimeout, '6s');
   return {
     endpoints: given.map((endpoint) => withScheme(endpoint, tls)),
     hasEndpoints: (flags.endpoints ?? fromEnvironment(env, 'endpoints')) !== undefined,
     clusterDir,
+    ignoredVariables: ignored.filter((name) => variables[name]),
     writeOut: text('write-out', flags.writeOut, 'simple'),
     hex: flag('hex', flags.hex),
     dialTimeoutMs: duration('dial-timeout', flags.dialTimeout, '2s'),
@@ -178,11 +191,14 @@ export function clusterDirOf(command: Command, env: Io['env']): string | undefin
 
 /** Steps that take time: the cluster folder, endpoints from DNS, and a password that a person types. */
 export async function prepareFlags(given: GlobalFlags, io: Io): Promise<GlobalFlags> {
-  const flags = given.clusterDir === undefined ? given : await withClusterDir(given, given.clusterDir);
-  const { discovery, user, debug } = flags;
-  const found = discovery.domain === '' ? [] : await discoverEndpoints(discovery, discovery.insecure);
-  const password = user === '' ? undefined : (flags.password ?? (await askPassword(io, 'Password: ')));
-  const ready = { ...flags, password, endpoints: found.length > 0 ? found : flags.endpoints };
+  const { clusterDir, ignoredVariables, discovery, debug } = given;
+  if (ignoredVariables.length > 0) {
+    lineWriter(io.stderr)(`Warning: the cluster folder is used in place of ${ignoredVariables.join(', ')}`);
+  }
+  const found = discovery.domain === '' ? undefined : await discoverEndpoints(discovery, discovery.insecure);
+  const flags = clusterDir === undefined ? given : await withClusterDir(given, clusterDir, found);
+  const password = flags.user === '' ? undefined : (flags.password ?? (await askPassword(io, 'Password: ')));
+  const ready = { ...flags, password, endpoints: found ?? flags.endpoints };
   if (debug) printFlags(ready, lineWriter(io.stderr));
   return ready;
 }

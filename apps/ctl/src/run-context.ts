@@ -67,6 +67,10 @@ export async function withClient(
       const advice = `root's password is no longer the one in ${flags.passwordFile}; write the current one into that file, or give --user root. If it is lost, restart one voter with --initial-root-password-file and --reset-root-password`;
       throw new CtlError(exitCodeOf(error), `${error.message} (${advice})`, { cause: error });
     }
+    if (flags.isPasswordWithheld && error instanceof ClientError && etcdErrorName(error.message) === 'userEmpty') {
+      const advice = `the folder's password goes only to a verified server; use https endpoints without --insecure-skip-tls-verify, or give --user`;
+      throw new CtlError(exitCodeOf(error), `${error.message} (${advice})`, { cause: error });
+    }
     throw await explained(error, client, context.io);
   } finally {
     interrupted.removeEventListener('abort', interrupt);

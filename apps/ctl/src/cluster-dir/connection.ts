@@ -1,6 +1,8 @@
-// The endpoints and credentials of a cluster folder, for the flags that nothing else has set.
+// The endpoints and credentials of a cluster folder, for the flags that nothing else has set. The folder's password
+// goes only to servers whose certificates are verified.
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { usesTls } from '../client-endpoints.js';
 import { readClusterDir } from './read-cluster-dir.js';
 
 const CLIENT_PORT = 2379;
@@ -9,9 +11,10 @@ const LOCAL_HOST = '127.0.0.1';
 const CERTIFICATE_MS = 365 * 86_400_000;
 
 interface ConnectionFlags {
+  readonly endpoints: readonly string[];
   readonly hasEndpoints: boolean;
   readonly dialTimeoutMs: number;
-  readonly tls: { readonly cacert: string; readonly cert: string };
+  readonly tls: { readonly cacert: string; readonly cert: string; readonly insecure: boolean };
   readonly user: string;
   readonly password: string | undefined;
   readonly token: string;
@@ -24,16 +27,26 @@ export function endpointAt(host: string): string {
   return `https://${host}:${CLIENT_PORT}`;
 }
 
-export async function withClusterDir<Flags extends ConnectionFlags>(flags: Flags, path: string): Promise<Flags> {
+/** `discovered` are endpoints from DNS, which replace all others. */
+export async function withClusterDir<Flags extends ConnectionFlags>(
+  flags: Flags,
+  path: string,
+  discovered?: readonly string[],
+): Promise<Flags> {
   const folder = await readClusterDir(path);
   const { tls, user, token, password } = flags;
-  const logsIn = folder.passwordFile !== '' && user === '' && token === '' && tls.cert === '';
+  const endpoints =
+    discovered ?? (flags.hasEndpoints ? flags.endpoints : await endpointsOf(folder.machines, flags.dialTimeoutMs));
+  const needsLogin = folder.passwordFile !== '' && user === '' && token === '' && tls.cert === '';
+  const isPasswordWithheld = needsLogin && password === undefined && (tls.insecure || !endpoints.every(usesTls));
+  const logsIn = needsLogin && !isPasswordWithheld;
   const issued =
     folder.requiresCertificates && tls.cert === '' && (await folder.clientCertificate('root', CERTIFICATE_MS));
   return {
     ...flags,
     machineList: { file: folder.file, hosts: folder.machines },
-    ...(!flags.hasEndpoints && { endpoints: await endpointsOf(folder.machines, flags.dialTimeoutMs) }),
+    endpoints,
+    isPasswordWithheld,
     ...(logsIn && { user: 'root' }),
     ...(logsIn && password === undefined && { password: folder.password(), passwordFile: folder.passwordFile }),
     tls: {

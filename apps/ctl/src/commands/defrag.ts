@@ -21,7 +21,7 @@ export function addDefragCommand(program: Command, context: RunContext): void {
       );
     }
     await withClient(context, command, async (scope) => {
-      const endpoints = flags.cluster === true ? await clusterEndpoints(scope.client) : scope.flags.endpoints;
+      const endpoints = flags.cluster === true ? await clusterEndpoints(context, scope) : scope.flags.endpoints;
       for (const endpoint of endpoints) {
         try {
           await scope.client.maintenance.defragment(endpoint);

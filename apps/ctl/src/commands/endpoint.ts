@@ -2,6 +2,7 @@
 import { type Client, ClientError } from '@understudy/client';
 import { MaintenanceService } from '@understudy/protocol';
 import type { Command } from 'commander';
+import { usesTls } from '../client-endpoints.js';
 import { CtlError, describeError, ExitCode } from '../exit-code.js';
 import { lineWriter } from '../io.js';
 import { integerFlag } from '../number-argument.js';
@@ -25,7 +26,7 @@ function addStatus(group: Command, context: RunContext): void {
   const command = endpointCommand(group, 'status', 'print the status of each endpoint');
   command.action(async (flags: { cluster?: boolean }) => {
     await withClient(context, command, async (scope) => {
-      const list = await eachEndpoint(scope, flags, async (endpoint): Promise<EndpointStatus | undefined> => {
+      const list = await eachEndpoint(context, scope, flags, async (endpoint): Promise<EndpointStatus | undefined> => {
         try {
           return { endpoint, status: await scope.client.maintenance.status(endpoint) };
         } catch (error) {
@@ -41,7 +42,7 @@ function addHealth(group: Command, context: RunContext): void {
   const command = endpointCommand(group, 'health', 'read a key through each endpoint');
   command.action(async (flags: { cluster?: boolean }) => {
     await withClient(context, command, async (scope) => {
-      const list = await eachEndpoint(scope, flags, (endpoint) => checkHealth(scope.client, endpoint));
+      const list = await eachEndpoint(context, scope, flags, (endpoint) => checkHealth(scope.client, endpoint));
       scope.printer.endpointHealth(list);
       if (list.some(({ healthy }) => !healthy)) throw new CtlError(ExitCode.error, 'unhealthy cluster');
     });
@@ -71,7 +72,7 @@ function addHash(group: Command, context: RunContext): void {
   command.action(async (flags: { cluster?: boolean; rev: number }) => {
     await withClient(context, command, async (scope) => {
       const request = { revision: flags.rev };
-      const list = await eachEndpoint(scope, flags, async (endpoint): Promise<EndpointHash | undefined> => {
+      const list = await eachEndpoint(context, scope, flags, async (endpoint): Promise<EndpointHash | undefined> => {
         try {
           const hash = await scope.client.call(MaintenanceService.methods.hashKV, request, { endpoint });
           return { endpoint, hash };
@@ -86,16 +87,27 @@ function addHash(group: Command, context: RunContext): void {
 
 // Sends to all endpoints at once. The answers are in the order of the endpoints, without those that failed.
 async function eachEndpoint<T>(
-  { client, flags }: CommandScope,
+  context: RunContext,
+  scope: CommandScope,
   { cluster }: { readonly cluster?: boolean },
   ask: (endpoint: string) => Promise<T | undefined>,
 ): Promise<T[]> {
-  const endpoints = cluster === true ? await clusterEndpoints(client) : flags.endpoints;
+  const endpoints = cluster === true ? await clusterEndpoints(context, scope) : scope.flags.endpoints;
   const answers = await Promise.all(endpoints.map(ask));
   return answers.filter((answer) => answer !== undefined);
 }
 
-export async function clusterEndpoints(client: Client): Promise<string[]> {
+/** The client URLs of all members. One that must not get the folder's password is omitted, and reported as a failure. */
+export async function clusterEndpoints(context: RunContext, { client, flags }: CommandScope): Promise<string[]> {
+  const urls = await clientUrlsOfMembers(client);
+  if (flags.passwordFile === undefined) return urls;
+  for (const url of urls.filter((each) => !usesTls(each))) {
+    failed(context, `Skipped ${url}: the folder's password is not sent without TLS; give --user to ask it`);
+  }
+  return urls.filter(usesTls);
+}
+
+async function clientUrlsOfMembers(client: Client): Promise<string[]> {
   try {
     const { members } = await client.cluster.memberList();
     return members.flatMap((member) => member.clientUrls);

@@ -20,7 +20,7 @@ export function addScrubCommand(program: Command, context: RunContext): void {
   command.action(async (flags: { cluster?: boolean }) => {
     const [print, warn] = [lineWriter(context.io.stdout), lineWriter(context.io.stderr)];
     await withClient(context, command, async (scope) => {
-      const endpoints = flags.cluster === true ? await clusterEndpoints(scope.client) : scope.flags.endpoints;
+      const endpoints = flags.cluster === true ? await clusterEndpoints(context, scope) : scope.flags.endpoints;
       for (const endpoint of endpoints) {
         try {
           const result = await scrub(scope.client, endpoint, (percent) => warn(`${endpoint}: ${percent}% verified`));
