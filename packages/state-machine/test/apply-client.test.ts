@@ -122,6 +122,16 @@ describe('a command that is applied while authentication is enabled', () => {
     expect(apply(commands.compact.kind, compaction)).toEqual({ ok: false, reason: 'user-empty' });
   });
 
+  it('gives a first password only by its own command, so that old entries keep their result', () => {
+    change(methods.userAdd, { name: 'c', options: { noPassword: true } });
+    expect(change(methods.userChangePassword, { name: 'c', hashedPassword: 'hash' })).toEqual({ ok: true });
+    expect(state.mvcc.auth.user('c')).toMatchObject({ noPassword: true, passwordHash: '' });
+    const { kind, codec } = commands.givePassword;
+    expect(apply(kind, codec.encode({ user: 'c', passwordHash: 'first' }))).toEqual({ ok: true });
+    expect(apply(kind, codec.encode({ user: 'c', passwordHash: 'late' }))).toMatchObject({ ok: false });
+    expect(state.mvcc.auth.user('c')).toMatchObject({ noPassword: false, passwordHash: 'first' });
+  });
+
   it('grants no token for a password that may have changed since it was checked', () => {
     enable();
     const granted: unknown[] = [];

@@ -28,6 +28,7 @@ describe('commands in the log', () => {
       reserveStandby: 32,
       releaseStandby: 33,
       changeAuth: 41,
+      givePassword: 46,
       grantToken: 42,
       changeAlarms: 43,
       raiseAlarm: 44,

@@ -23,6 +23,7 @@ import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { Access } from './access.js';
 import type { DenialLog } from './denial-log.js';
+import { checkRootCanLogIn, checkTakesPassword } from './login-checks.js';
 import type { PasswordHash } from './password-hash.js';
 import { hashOfToken, newSecret, tokenOf } from './simple-tokens.js';
 
@@ -40,7 +41,7 @@ export interface AuthDeps {
 }
 
 export function addAuthService(table: ServiceTableBuilder, deps: AuthDeps): void {
-  const { member, passwords } = deps;
+  const { member, access, passwords } = deps;
   const { methods } = AuthService;
   const answer = (): { header: ResponseHeader } => ({ header: member.header() });
   const add = <I extends object, O extends object>(
@@ -52,7 +53,10 @@ export function addAuthService(table: ServiceTableBuilder, deps: AuthDeps): void
       return answer() as unknown as O;
     });
   };
-  add(methods.authEnable);
+  add(methods.authEnable, async (request, call) => {
+    await checkRootCanLogIn(member, access.jwt, call);
+    return request;
+  });
   add(methods.authDisable, async (request) => {
     if (!member.config.requireAuth) return request;
     const text =
@@ -65,10 +69,16 @@ export function addAuthService(table: ServiceTableBuilder, deps: AuthDeps): void
     return AuthUserAddRequest.create({ ...request, password: '', hashedPassword });
   });
   add(methods.userDelete);
-  add(methods.userChangePassword, async ({ name, password }, { signal }) => {
+  table.add(methods.userChangePassword, async ({ name, password }, call) => {
     if (password === '') throw errorForReason('auth-management');
-    const hashedPassword = await passwords.of(password, signal);
-    return AuthUserChangePasswordRequest.create({ name, password: '', hashedPassword });
+    const hashedPassword = await passwords.of(password, call.signal);
+    await member.readBarrier(call);
+    checkTakesPassword(member, name);
+    const request = AuthUserChangePasswordRequest.create({ name, password: '', hashedPassword });
+    await change(member, methods.userChangePassword, request, call);
+    // Another caller may have replaced the user since the first check.
+    checkTakesPassword(member, name);
+    return answer();
   });
   add(methods.userGrantRole);
   add(methods.userRevokeRole);

@@ -85,14 +85,19 @@ export class InitialRoot {
   }
 
   async #reset(): Promise<void> {
-    const { logger } = this.#member;
+    const member = this.#member;
     if (this.#auth.user(ROOT)?.noPassword) {
-      logger.error('cannot reset the password of root, which has none: log in with a client certificate for root');
+      const passwordHash = await this.#passwords.of(this.#password);
+      // An older cluster refuses the command with the reason, and the next attempt follows.
+      const result = await member.propose(commands.givePassword, { user: ROOT, passwordHash });
+      if (!result.ok) throw errorForReason(result.reason);
     } else {
       // Only root may change its password. Like a token, this identity is refused if the password has changed meanwhile.
       await this.#setPassword({ user: ROOT, revision: this.#auth.revision, lasting: true });
-      logger.warn('the password of root is reset; remove --reset-root-password, or the next start resets it again');
     }
+    member.logger.warn(
+      'the password of root is reset; remove --reset-root-password, or the next start resets it again',
+    );
     this.#isResetDue = false;
   }
 

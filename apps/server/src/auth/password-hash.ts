@@ -39,6 +39,15 @@ export function hashCost(bcryptCost = DEFAULT_COST): HashCost {
   return factor < 1 ? { N: N * factor, r, p } : { N, r, p: p * factor };
 }
 
+/** False if no password matches it, as for a user that was created without one. */
+export function isUsableHash(stored: string): boolean {
+  return isScryptHash(stored) || isBcryptHash(stored);
+}
+
+function isScryptHash(stored: string): boolean {
+  return stored.startsWith('scrypt$');
+}
+
 export class PasswordHash {
   readonly #cost: HashCost;
   #running = 0;
@@ -73,8 +82,8 @@ export class PasswordHash {
   async matches(password: string, stored: string | undefined, signal?: AbortSignal, name = ''): Promise<boolean> {
     if (stored === undefined) this.#nobody ??= this.of('');
     const compared = stored ?? (await (this.#nobody as Promise<string>));
-    const isScrypt = compared.startsWith('scrypt$');
-    if (!isScrypt && !isBcryptHash(compared)) return false;
+    if (!isUsableHash(compared)) return false;
+    const isScrypt = isScryptHash(compared);
     const digest = createHmac('sha256', this.#key).update(`${compared} ${password}`).digest('base64');
     // A client whose token has ended logs in for each of its open calls. With the name, unknown users share no more than others.
     const login = `${digest} ${name}`;

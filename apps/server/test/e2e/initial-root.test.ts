@@ -1,4 +1,5 @@
 /** `--initial-root-password-file` on three real voters. The tests of the cluster are the steps of one story. */
+import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -121,6 +122,31 @@ describe('a new cluster with a password for root', () => {
     for (const member of cluster.members) {
       expect(await post('auth/authenticate', { name: 'root', password: 'sesame' }, '', member)).toHaveProperty('token');
       expect(await post('kv/put', PUT, token, member)).not.toHaveProperty('header');
+    }
+  });
+
+  it('neither sets a password nor enables authentication for a root without one', async () => {
+    await restart();
+    await post('auth/disable', {}, (await logIn('sesame')).token);
+    await post('auth/user/delete', { name: 'root' });
+    await post('auth/user/add', { name: 'root', options: { no_password: true } });
+    await post('auth/user/grant', { user: 'root', role: 'root' });
+    for (const member of cluster.members) {
+      const change = await post('auth/user/changepw', { name: 'root', password: 'new' }, '', member);
+      expect(change.message).toContain('created without a password');
+      expect((await post('auth/enable', {}, '', member)).message).toContain('root could not log in');
+    }
+  });
+
+  it('enables it for such a root if another service issues tokens, and a reset gives root a password', async () => {
+    const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    const key = fileWith('issuer.pem', publicKey.export({ type: 'spki', format: 'pem' }));
+    await restart(`--auth-token=jwt,pub-key=${key},sign-method=ES256`);
+    expect(await post('auth/enable', {})).toHaveProperty('header');
+    await restart('--reset-root-password');
+    await waitUntil('root logs in', async () => 'token' in (await logIn('sesame')));
+    for (const member of cluster.members) {
+      expect(await post('auth/authenticate', { name: 'root', password: 'sesame' }, '', member)).toHaveProperty('token');
     }
   });
 });

@@ -170,11 +170,12 @@ describe.skipIf(lacks('openssl'))('over TLS', { timeout: 60_000 }, () => {
     const well = async (answer: ReturnType<typeof unaryCall>): Promise<void> => {
       expect((await answer).trailers['grpc-status']).toBe('0');
     };
-    await well(unaryCall(session, userAdd, AuthUserAddRequest.create({ name: 'root', password: 'secret' })));
+    await well(unaryCall(session, userAdd, AuthUserAddRequest.create({ name: 'root', options: { noPassword: true } })));
     await well(unaryCall(session, userGrantRole, AuthUserGrantRoleRequest.create({ user: 'root', role: 'root' })));
     await well(
       unaryCall(session, userAdd, AuthUserAddRequest.create({ name: 'alice', options: { noPassword: true } })),
     );
+    // Root has no password, but can log in by a certificate.
     await well(unaryCall(session, authEnable, AuthEnableRequest.create()));
     const denied = { code: 'PERMISSION_DENIED', message: expect.stringContaining('permission denied') };
     const request = PutRequest.create({ key: Buffer.from('k') });

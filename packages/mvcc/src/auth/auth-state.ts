@@ -129,11 +129,22 @@ export class AuthState {
     return this.commit();
   }
 
+  /** A user that was created without a password stays without one. */
   changePassword(name: string, passwordHash: string): AuthOutcome {
     const user = this.users.get(name);
     if (user === undefined) return refuse('user-not-found');
     this.commit();
     this.users.set(name, { ...user, passwordHash: user.noPassword ? '' : passwordHash, since: this.revision });
+    return DONE;
+  }
+
+  /** Gives a password to a user that was created without one. */
+  givePassword(name: string, passwordHash: string): AuthOutcome {
+    const user = this.users.get(name);
+    if (user === undefined) return refuse('user-not-found');
+    if (!user.noPassword) return refuse('auth-management');
+    this.commit();
+    this.users.set(name, { ...user, passwordHash, noPassword: false, since: this.revision });
     return DONE;
   }
 

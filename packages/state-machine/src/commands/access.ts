@@ -1,8 +1,11 @@
 /** Commands that change users, roles and permissions, and that grant tokens. */
-import type { AuthReason } from '@understudy/mvcc';
+import type { AuthOutcome, AuthReason } from '@understudy/mvcc';
+import { versionedCodec } from '@understudy/store/internal';
 import { decodeTokenGrant, encodeTokenGrant } from '../records/token-grant.js';
 import { decodeAuthChange, encodeAuthChange } from './auth-change.js';
 import { command } from './command.js';
+
+const COMMAND_VERSION = 1;
 
 export const changeAuth = command({
   kind: 41,
@@ -14,6 +17,19 @@ export const changeAuth = command({
     // Backups follow the keys by a watch, and must see earlier writes before this change.
     mvcc.endApply();
     return apply(mvcc.auth);
+  },
+});
+
+/** For the reset of root's password. `changeAuth` never gives a password to a user that was created without one. */
+export const givePassword = command<{ readonly user: string; readonly passwordHash: string }, AuthOutcome>({
+  kind: 46,
+  since: 6,
+  codec: versionedCodec(COMMAND_VERSION, 'first password'),
+  permission: null,
+  needsSpace: 'exempt',
+  apply: ({ user, passwordHash }, { mvcc }) => {
+    mvcc.endApply();
+    return mvcc.auth.givePassword(user, passwordHash);
   },
 });
 

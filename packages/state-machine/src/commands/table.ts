@@ -2,7 +2,7 @@
 
 import { strict as assert } from 'node:assert';
 import type { MemberRecord, PublishOutcome } from '@understudy/cluster/internal/tables';
-import { changeAuth, grantToken } from './access.js';
+import { changeAuth, givePassword, grantToken } from './access.js';
 import { changeAlarms, raiseAlarm } from './alarms.js';
 import { nameBackupOwner, recordBackups } from './backups.js';
 import {
@@ -36,6 +36,7 @@ export const commands = {
   expireLease,
   checkpointLeases,
   changeAuth,
+  givePassword,
   grantToken,
   changeAlarms,
   raiseAlarm,
