@@ -63,8 +63,11 @@ backup:
   retention: 168h
   # A secret whose keys become environment variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   credentialsSecret: ""
-  # A secret with 64 hexadecimal digits in the key "key", with which backups are encrypted.
+  # A secret with 64 hexadecimal digits in the key "key", with which backups are encrypted. The chart makes none, since it
+  # would be lost with the namespace. Earlier backups without a key stay readable.
   keySecret: ""
+  # True allows url without keySecret. Whoever can read that location can then read all data.
+  allowUnencrypted: false
   # A claim that all pods can write to. It is mounted at /backups.
   existingClaim: ""
   # Whether a new cluster starts from the newest backup: never, always (the pod exits if there is none), or if-any.

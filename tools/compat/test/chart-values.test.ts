@@ -120,6 +120,15 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     expect(containerOf(objects).args).toContain('--policy=failoverAfter=60s');
   });
 
+  it.each(['backup.keySecret=k', 'backup.allowUnencrypted=true', 'flags.backup-key-file=/vault/key'])(
+    'makes backups with %s, and generates no key',
+    async (setting) => {
+      const objects = await install(`backup.url=s3://b/prod,${setting}`);
+      expect(containerOf(objects).env).toContainEqual({ name: 'UNDERSTUDY_BACKUP_URL', value: 's3://b/prod' });
+      expect(allOf(objects, 'Secret')).toHaveLength(allOf(await install(), 'Secret').length);
+    },
+  );
+
   it("restores another release's encrypted backups without writing there", async () => {
     const settings = 'backup.restore=always,backup.restoreUrl=s3://b/prod,backup.restoreTimeline=2,backup.keySecret=k';
     const { args, env } = containerOf(await install(settings));
@@ -146,6 +155,8 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     ['backup.restore=always', 'backup.restore needs backup.url'],
     ['backup.restoreUrl=s3://b/prod', 'need backup.restore=always'],
     ['backup.url=file:///backups', 'needs backup.existingClaim'],
+    ['backup.url=s3://b/prod', 'needs backup.keySecret'],
+    ['flags.backup-url=s3://b/prod', 'needs backup.keySecret'],
   ])('refuses %s, and names the cause', async (settings, cause) => {
     await expect(install(settings)).rejects.toThrow(cause);
   });

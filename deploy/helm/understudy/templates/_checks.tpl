@@ -20,6 +20,11 @@
 {{- fail (printf "a backup.%s with file: needs backup.existingClaim, a volume that all pods share" $key) -}}
 {{- end -}}
 {{- end -}}
+{{- $hasUrl := or .Values.backup.url (contains "backup-url" (include "understudy.isSet" (list . "backup-url"))) -}}
+{{- $hasKey := or .Values.backup.keySecret (contains "backup-key-file" (include "understudy.isSet" (list . "backup-key-file"))) -}}
+{{- if and $hasUrl (not $hasKey) (not .Values.backup.allowUnencrypted) -}}
+{{- fail "backup.url needs backup.keySecret, a Secret with the output of 'openssl rand -hex 32' in its field 'key'; keep a copy outside Kubernetes. Existing backups stay readable. For backups without encryption, set backup.allowUnencrypted=true" -}}
+{{- end -}}
 {{- if and .Values.auth.resetPassword (not .Values.auth.enabled) -}}
 {{- fail "auth.resetPassword needs auth.enabled" -}}
 {{- end -}}

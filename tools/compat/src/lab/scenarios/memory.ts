@@ -22,7 +22,12 @@ async function measure(trial: Trial, valueBytes: number): Promise<void> {
   const { release } = trial;
   await release.createClaim('backups');
   // The only member is both the leader and the backup writer.
-  await trial.install('replicas=1', 'backup.url=file:///backups', 'backup.existingClaim=backups');
+  await trial.install(
+    'replicas=1',
+    'backup.url=file:///backups',
+    'backup.existingClaim=backups',
+    'backup.allowUnencrypted=true',
+  );
   await trial.writer.stop();
   const anonymous = PODS.map(() => 0);
   const sampler = setInterval(() => {

@@ -137,7 +137,12 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
         assert.equal(await release.ctl('get earlier'), '');
       };
       await release.createClaim('backups');
-      await release.install('replicas=1', 'backup.url=file:///backups', 'backup.existingClaim=backups');
+      await release.install(
+        'replicas=1',
+        'backup.url=file:///backups',
+        'backup.existingClaim=backups',
+        'backup.allowUnencrypted=true',
+      );
       await release.rolledOut();
       await isEmptyAfter(async () => assert.match(await follow(release, 'Start empty', 'understudy'), /no backups/));
       await release.ctl('backup reset');
