@@ -20,7 +20,7 @@ import { fail } from './raft-error.js';
 import { requestRead } from './read-index.js';
 import { type Ready, StateType } from './ready.js';
 import { hasRefetched, type RecoveryStatus, recoveryStatus } from './recovery.js';
-import { fillWindow, resumeAppends, sendHeartbeat } from './replication.js';
+import { broadcastHeartbeat, fillWindow, resumeAppends, sendHeartbeat } from './replication.js';
 import type { ProposeResult, ReadIndexResult, StepResult } from './results.js';
 import type { SnapshotMeta } from './snapshot.js';
 import { type Status, statusOf } from './status.js';
@@ -189,6 +189,17 @@ export class RawNode {
   reportConnected(id: number): void {
     const progress = this.progressOfPeer(id);
     if (progress !== undefined) sendHeartbeat(this.raft, progress);
+  }
+
+  /**
+   * Returns a new round number, which a leader sends to all members at once. A member whose `answeredRound` reaches that
+   * number has answered a heartbeat that was sent after this call.
+   */
+  rollCall(): number {
+    const { raft } = this;
+    const round = raft.reads.beginRollCall();
+    if (raft.state === StateType.Leader) broadcastHeartbeat(raft);
+    return round;
   }
 
   /** Reports that the last messages to this peer are probably lost. */

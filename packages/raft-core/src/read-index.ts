@@ -38,6 +38,8 @@ export class ReadRounds {
   private head = 0;
   /** Number of the last round. Never reused, also not by this member's later leaderships. */
   private lastNumber = 0;
+  /** Number of the last roll call; 0 for none. lastRollCall <= lastNumber. */
+  private lastRollCall = 0;
   /** Number of requests held, sent or not. pending <= maxPending. */
   private pending = 0;
 
@@ -71,6 +73,17 @@ export class ReadRounds {
   /** The number of the newest round that awaits confirmation; 0 for none. */
   newestWaiting(): number {
     return this.head === this.sent.length ? 0 : (this.sent[this.sent.length - 1] as ReadRound).number;
+  }
+
+  /** Begins a round without requests. Its only purpose is to learn which members answer it. */
+  beginRollCall(): number {
+    this.lastRollCall = ++this.lastNumber;
+    return this.lastRollCall;
+  }
+
+  /** The number that a heartbeat carries. A roll call stays in all later heartbeats, since any of them may be lost. */
+  numberToSend(): number {
+    return Math.max(this.newestWaiting(), this.lastRollCall);
   }
 
   /** Removes the oldest waiting round if its number is at most `confirmed`. */

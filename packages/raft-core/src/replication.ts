@@ -53,7 +53,7 @@ export function maybeSendAppend(raft: Raft, progress: Progress, sendIfEmpty: boo
   return true;
 }
 
-/** Sends each member one heartbeat, with the newest read round that waits for confirmation. */
+/** Sends each member one heartbeat, with the newest roll call or read round that waits for confirmation. */
 export function broadcastHeartbeat(raft: Raft): void {
   for (const progress of raft.tracker.members) if (progress.id !== raft.id) sendHeartbeat(raft, progress);
 }
@@ -63,7 +63,7 @@ export function sendHeartbeat(raft: Raft, progress: Progress): void {
   const commit = Math.min(progress.match, raft.log.committed);
   const message = raft.message(MessageType.Heartbeat, progress.id);
   message.commit = commit;
-  message.context = raft.reads.newestWaiting();
+  message.context = raft.reads.numberToSend();
   message.session = progress.session;
   setChecksProposalTerms(message, raft.options.proposalTerms);
   raft.send(message);

@@ -31,6 +31,8 @@ export interface ProgressStatus {
   readonly session: number;
   /** Whether the member has lost a part of its log, and so counts in no quorum. */
   readonly recovering: boolean;
+  /** The highest round that the member has answered in this term and session: see `RawNode.rollCall`. */
+  readonly answeredRound: number;
 }
 
 export interface Status {
@@ -97,5 +99,6 @@ export function progressStatus(progress: Progress): ProgressStatus {
     inflightFull: progress.inflights.full(),
     session: progress.session,
     recovering: progress.recovering,
+    answeredRound: progress.readAck,
   };
 }

@@ -360,3 +360,42 @@ describe('with readTerms', () => {
     expect(read(network, 2).indexes).toEqual([]);
   });
 });
+
+describe('a roll call', () => {
+  const answered = (network: Network, round: number): number[] =>
+    network
+      .get(1)
+      .node.status()
+      .progress.flatMap(({ id, answeredRound }) => (answeredRound >= round ? id : []));
+
+  it('counts no answer to an earlier heartbeat, and outlasts a lost one', () => {
+    const network = Network.of([1, 2, 3]);
+    network.campaign(1);
+    network.get(1).node.tick();
+    network.flush();
+    const earlier = network.wire.splice(0);
+    const round = network.get(1).node.rollCall();
+    network.isolate(3);
+    network.settle();
+    network.heal();
+    for (const message of earlier) network.deliver(message);
+    network.settle();
+    expect(answered(network, round)).toEqual([2]);
+    network.tick(1);
+    network.settle();
+    expect(answered(network, round)).toEqual([2, 3]);
+  });
+
+  it('confirms no later read', () => {
+    const network = Network.of([1, 2, 3]);
+    network.campaign(1);
+    network.get(1).node.rollCall();
+    network.flush();
+    const earlier = network.wire.splice(0);
+    network.get(1).node.readIndex(7);
+    network.flush();
+    network.wire = earlier;
+    network.settle();
+    expect(network.get(1).readStates).toEqual([]);
+  });
+});

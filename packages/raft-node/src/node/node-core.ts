@@ -110,6 +110,16 @@ export class NodeCore<Result, Local> {
     this.#components.priorities.urgent = [...ids];
   }
 
+  /** See `RaftNode.rollCall`. */
+  rollCall(): number {
+    // A node that has stopped takes no input, and no peer answers its roll call.
+    let round = Number.POSITIVE_INFINITY;
+    this.#input(() => {
+      round = this.#components.raw.rollCall();
+    });
+    return round;
+  }
+
   /** See `TransportHandlers.maxQueueDelayMs`. */
   maxQueueDelayMs(peer: number, stream: 'bulk' | 'snapshot'): number {
     return this.#components.priorities.maxQueueDelayMs(peer, stream);

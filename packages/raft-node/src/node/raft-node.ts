@@ -203,6 +203,14 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     this.#core.prioritizeLearners(ids);
   }
 
+  /**
+   * Returns a new round number, which a leader sends to all members at once. A peer whose `answeredRound` in `status()`
+   * reaches that number has answered a heartbeat that was sent after this call.
+   */
+  rollCall(): number {
+    return this.#core.rollCall();
+  }
+
   /** Resolves with what `apply` returned for these bytes, on this member. Works on every member, while there is a leader. */
   propose(data: Uint8Array, options: ProposeOptions<Local> = {}): Promise<Result> {
     const timeoutMs = options.timeoutMs ?? this.#options.proposalTimeoutMs;

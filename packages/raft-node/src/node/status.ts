@@ -38,6 +38,8 @@ export interface PeerProgress {
    * member.
    */
   readonly answeredMs: number | null;
+  /** The highest round that it has answered in this term: see `RaftNode.rollCall`. 0 for this member. */
+  readonly answeredRound: number;
   /** Replication session: changes if the member was added again or lost entries. */
   readonly session: number;
   /**
@@ -194,6 +196,7 @@ function peerProgress(
     lag: status.lastIndex - match,
     lagBytes: compaction.bytesAfter(match, applier.applied),
     answeredMs: inMs(traffic.unanswered(id)),
+    answeredRound: progress.answeredRound,
     session,
     recovering,
     fault: faults.of(id),
