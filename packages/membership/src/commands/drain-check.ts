@@ -7,7 +7,7 @@ import { assess, takesPlaceOf } from '../planner/situation.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
-import { countJoining, countSuccessors, whyNoSuccessor } from './successors.js';
+import { countJoining, countReplacements, countSuccessors, whyNoSuccessor } from './successors.js';
 
 export function checkDrain(view: ClusterView, id: number, policy: Policy = defaults()): CheckResult {
   const member = findMember(view, id);
@@ -22,8 +22,9 @@ export function checkDrain(view: ClusterView, id: number, policy: Policy = defau
  */
 export function checkLeaving(view: ClusterView, voter: MemberView, policy: Policy, named: 0 | 1): CheckResult {
   const members = view.members.map((one) => (one === voter ? { ...one, draining: true } : one));
-  const { voters, staying, sized, target } = assess({ ...view, members }, policy, 0);
-  const sure = staying.length + named;
+  const situation = assess({ ...view, members }, policy, 0);
+  const { voters, staying, sized, target } = situation;
+  const sure = staying.length + countReplacements(situation) + named;
   // While `activeSize` is `auto`, learners that were added to vote will do so in any case; otherwise they need a free
   // place.
   const joining = sized ? 0 : countJoining(view, policy);

@@ -1,6 +1,6 @@
 /** Counts the machines that could replace a voter without a command: the present learners, and standbys. */
 import { triggersOf, whyUnfit } from '../planner/promotion.js';
-import { replacedBy } from '../planner/situation.js';
+import { replacedBy, type Situation, takesPlaceOf } from '../planner/situation.js';
 import { describeIneligible, whyIneligible } from '../planner/standby-choice.js';
 import type { Policy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView, type PromoteTriggers } from '../view/cluster-view.js';
@@ -14,6 +14,14 @@ export function countSuccessors(view: ClusterView, policy: Policy): number {
   });
   const standbys = policy.autoPromote.size ? view.standbys : [];
   return learners.length + standbys.filter((standby) => whyIneligible({ view }, standby) === undefined).length;
+}
+
+/** The number of leaving voters whose replacement is still a learner. `countSuccessors` leaves those learners out. */
+export function countReplacements({ view, leaving, voters, learners }: Situation): number {
+  const coming = learners.filter((one) => !one.draining && !isLost(one) && whyUnfit(view, one) === undefined);
+  const hasOneAmong = (members: readonly MemberView[], old: MemberView): boolean =>
+    members.some((member) => takesPlaceOf(member, old));
+  return leaving.filter((old) => hasOneAmong(coming, old) && !hasOneAmong(voters, old)).length;
 }
 
 /** Learners that become voters as soon as they are in sync, if the size allows it. */
