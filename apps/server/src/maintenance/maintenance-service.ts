@@ -100,7 +100,7 @@ async function status(member: Member): Promise<StatusResponse> {
       ...(fault === null ? [] : [`this member ${describeFault(fault)}`]),
       ...(shortage === null ? [] : [shortage]),
     ],
-    isLearner: member.isLearner,
+    isLearner: member.hasLearnerRole(),
     dbSizeQuota: member.config.quotaBackendBytes,
     storageVersion: STORAGE_VERSION,
     // See `downgrade.ts`: none is ever begun.

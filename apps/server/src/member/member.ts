@@ -60,6 +60,7 @@ export interface MemberDeps extends MemoryBudgetDeps {
   readonly findings: Findings;
   readonly keptData: Member['keptData'];
   readonly slowSyncMs: Member['slowSyncMs'];
+  readonly hasLearnerRole: Member['hasLearnerRole'];
 }
 
 /** After a start, how long reads from the own state wait for the log. */
@@ -93,6 +94,8 @@ export class Member implements LocalMember {
   readonly keptData: () => KeptData | null;
   /** The duration of the log's last sync, if the disk is slow. */
   readonly slowSyncMs: () => number | undefined;
+  /** The role to report. Unlike `isLearner`, it is also known while the member has no data. */
+  readonly hasLearnerRole: () => boolean;
   /** A background task that finds problems in this member adds a function that returns them. */
   readonly watchedProblems: (() => Problem[])[] = [];
   /** See `Environment`. */
@@ -120,6 +123,7 @@ export class Member implements LocalMember {
     this.peerFaults = deps.peerFaults;
     this.findings = deps.findings;
     this.keptData = deps.keptData;
+    this.hasLearnerRole = deps.hasLearnerRole;
     this.slowSyncMs = deps.slowSyncMs;
     this.isUnattended = deps.isUnattended;
   }

@@ -148,6 +148,7 @@ export function newMember(
     isUnattended: environment.isUnattended,
     memoryLimit: environment.memoryLimit,
     diskFull: () => ballast.missing || headroom.isLow,
+    hasLearnerRole: () => opened.hasLearnerRole(),
     slowSyncMs: () => opened.disk.slowSyncMs(),
     peerFaults: () => peerFaults(opened),
     unreachable: () =>

@@ -1,5 +1,5 @@
 /** The values of /metrics that are read from a running member. */
-import { formatId, isLearner } from '@understudy/cluster/internal/tables';
+import { formatId } from '@understudy/cluster/internal/tables';
 import type { Config } from '../config/config.js';
 import { nameOfAlarm } from '../maintenance/alarm-text.js';
 import { clusterVersion } from '../member/api-version.js';
@@ -34,14 +34,14 @@ export function openMetrics(opened: OpenMember, config: Config): ServerMetrics {
   return metrics;
 }
 
-function metricsSource({ id, clusterId, node, state }: OpenMember, config: Config): MetricsSource {
+function metricsSource({ id, clusterId, node, state, hasLearnerRole }: OpenMember, config: Config): MetricsSource {
   const status = node.status();
   const stats = state.mvcc.stats();
   const sizes = stateSizes(state);
   return {
     hasLeader: status.leader !== 0,
     isLeader: node.isLeader,
-    isLearner: isLearner(status.confState, id),
+    isLearner: hasLearnerRole(),
     term: status.term,
     commitIndex: status.commit,
     appliedIndex: status.applied,

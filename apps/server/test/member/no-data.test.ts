@@ -42,5 +42,9 @@ it.each([
   const passes = async (path: string) => (await fetch(learner.clientUrl + path)).ok;
   const probes = ['/livez', '/health?serializable=true', '/readyz/serializable_read'];
   expect(await Promise.all(probes.map(passes))).toEqual([true, false, false]);
-  expect((await client.maintenance.status(learner.clientUrl)).header?.memberId).toBe(member.id);
+  expect(await client.maintenance.status(learner.clientUrl)).toMatchObject({
+    header: { memberId: member.id },
+    isLearner: true,
+  });
+  expect(await (await fetch(`${learner.clientUrl}/metrics`)).text()).toMatch(/^etcd_server_is_learner 1$/m);
 });

@@ -1,5 +1,6 @@
 /** Starts the transport and the node of a member, on its open log and state. */
 
+import { isMember } from '@understudy/raft-core';
 import { RaftNode, type RaftNodeOptions, type StateMachine } from '@understudy/raft-node';
 import type { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
@@ -12,9 +13,10 @@ import { knownPeers } from '../peers/known-peers.js';
 import { encodeConfChangeContext } from '../records/conf-change-context.js';
 import { formatId } from '../records/member-id.js';
 import type { Incarnation } from '../records/member-record.js';
-import type { ClusterReport } from '../records/member-view.js';
+import { type ClusterReport, isLearner } from '../records/member-view.js';
 import { libraryLogger } from '../runtime/logger.js';
 import { refuseChange } from '../tables/conf-changes.js';
+import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
 import { clusterReport } from '../tables/member-state.js';
 import type { OwnAddress } from './identity/own-address.js';
@@ -39,6 +41,8 @@ export interface ClusterMember<State extends MemberState = MemberState, Node ext
   /** The members that are refused because they run 0.1.0. */
   readonly firstReleasePeers: ReadonlySet<number>;
   readonly knownFile: KnownMembersFile;
+  /** Whether it is a learner. Until its state has its own addition, the report with which it started decides. */
+  hasLearnerRole(): boolean;
   /** The other members, also while there is no state that lists them. */
   peerIds(): number[];
   /** Connects a removed member to those that are members by now. */
@@ -121,6 +125,10 @@ export async function startMember<State extends HostState>(
     transport,
     firstReleasePeers,
     knownFile,
+    hasLearnerRole: () =>
+      isMember(state.confState, id) || hasLeft(id, state)
+        ? isLearner(state.confState, id)
+        : plan.contacts.some((contact) => contact.id === id && contact.voter === false),
     peerIds: () => knownPeers(plan, state).flatMap((peer) => (peer.id === id ? [] : peer.id)),
     meet: (contacts) => membership.meet(contacts),
     foundAt: (urls) => membership.foundAt(urls),

@@ -63,8 +63,8 @@ export class OwnReport {
   }
 
   get #roleNow(): string {
-    const { node, isLearner } = this.#deps.member;
-    return node.isLeader ? 'leader' : isLearner ? 'learner' : 'voter';
+    const { node, hasLearnerRole } = this.#deps.member;
+    return node.isLeader ? 'leader' : hasLearnerRole() ? 'learner' : 'voter';
   }
 
   #noteRole(): void {
