@@ -1,9 +1,10 @@
 /**
  * A regular file as a destination of the log. A write to a file cannot be made non-blocking, and waits while its disk is
- * busy. So while the program serves, lines are queued and written off the event loop. Before and after, they are written
+ * busy. So while the program serves, lines are queued and written by another thread. Before and after, they are written
  * at once, in order with the program's other output.
  */
-import { write, writeSync } from 'node:fs';
+import { writeSync } from 'node:fs';
+import { WriteThread } from './write-thread.js';
 
 const MAX_QUEUED_BYTES = 256 * 1024;
 /** Lets a write that is in progress land before the lines behind it. */
@@ -33,6 +34,7 @@ export function logFileAt(descriptor: number): (bytes: Uint8Array) => number {
 
 class LogFile {
   readonly #descriptor: number;
+  readonly #thread: WriteThread;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #isWriting = false;
@@ -41,6 +43,7 @@ class LogFile {
 
   constructor(descriptor: number) {
     this.#descriptor = descriptor;
+    this.#thread = new WriteThread(descriptor);
   }
 
   add(bytes: Uint8Array): number {
@@ -55,7 +58,8 @@ class LogFile {
   }
 
   drain(): void {
-    if (this.#isWriting) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, SETTLE_MS);
+    const unwritten = this.#thread.takeBack(SETTLE_MS);
+    if (unwritten !== null) this.#putBack(unwritten);
     try {
       if (this.#queuedBytes > 0) writeSync(this.#descriptor, this.#take());
     } catch {
@@ -67,14 +71,18 @@ class LogFile {
     if (this.#isWriting || this.#queuedBytes === 0) return;
     this.#isWriting = true;
     const bytes = this.#take();
-    write(this.#descriptor, bytes, (error, written) => {
-      const rest = bytes.subarray(error === null ? written : 0);
-      this.#isWriting = false;
+    this.#thread.write(bytes, (error, written) => {
+      this.#putBack(bytes.subarray(written));
       this.#failure = error;
-      this.#queue.unshift(rest);
-      this.#queuedBytes += rest.length;
       if (error === null) this.#writeQueue();
     });
+  }
+
+  /** Ends the write in progress. */
+  #putBack(unwritten: Uint8Array): void {
+    this.#isWriting = false;
+    this.#queue.unshift(unwritten);
+    this.#queuedBytes += unwritten.length;
   }
 
   #take(): Buffer {

@@ -1,5 +1,6 @@
 // Members whose processes answer, but whose disks hang or whose votes are lost. No client writes meanwhile.
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -84,8 +85,9 @@ describe.skipIf(!canHang)('a hung disk', { timeout: 240_000 }, () => {
     await seen('it says that it is over', async () => member.process.output.includes('works again'));
   });
 
-  it('shows in the metrics while it blocks every thread for file operations', async () => {
-    await startOnDisksThatHang(1, { UV_THREADPOOL_SIZE: '1' });
+  it('shows in the metrics and in a log file while it blocks every thread for file operations', async () => {
+    const log = join(scratch, 'log');
+    await startOnDisksThatHang(1, { UV_THREADPOOL_SIZE: '1', UNDERSTUDY_LOG_OUTPUTS: `stderr,${log}` });
     const member = cluster.member('n1');
     await hangDisk(member, 'wal');
     // Every call must be answered, also before the member has noticed the fault.
@@ -97,6 +99,7 @@ describe.skipIf(!canHang)('a hung disk', { timeout: 240_000 }, () => {
       metrics = await answer.text();
       expect(metrics).toMatch(/^os_fd_used [1-9]/m);
     }
+    await seen('the log file says so', async () => readFileSync(log, 'utf8').includes('cannot write: its disk hangs'));
   });
 
   it('makes a leader hand over and lowers the tolerance, until a standby has taken its place', async () => {
