@@ -22,6 +22,7 @@ export type {
   AuthUserListResponse,
   AuthUserRevokeRoleResponse,
   BackupStatus,
+  CancelLeaveResponse,
   ClusterAlarm,
   ClusterEvent,
   ClusterState,

@@ -202,6 +202,80 @@ describe("an operator's command", () => {
     expect(state.applied.index).toBe(4);
   });
 
+  describe('that changes the voters', () => {
+    /** The view still counts such a member. */
+    const JUST_DIED = { answeredMs: 100 };
+    const outcomeOf = (command: Promise<unknown>) =>
+      command.then(
+        () => 'done',
+        (error: { reason?: string; code?: string }) => error.reason ?? error.code,
+      );
+
+    it.each<[string, number, Leader['node']['peers'], (commands: Leader['commands']) => Promise<unknown>, string]>([
+      ['removal of a follower', 3, { 3: JUST_DIED }, (commands) => commands.remove(2, CALL), 'unhealthy'],
+      ['removal of the leader', 3, { 3: JUST_DIED }, (commands) => commands.remove(1, CALL), 'unhealthy'],
+      ['demotion', 3, { 3: JUST_DIED }, (commands) => commands.demote(2, CALL), 'unhealthy'],
+      ['addition', 3, { 3: JUST_DIED }, (commands) => commands.add({ role: 'voter', peerUrls }, CALL), 'unhealthy'],
+      ['promotion of the dead learner', 1, { 9: JUST_DIED }, (commands) => commands.promote(9, CALL), 'unhealthy'],
+      [
+        'removal beside a hung disk',
+        5,
+        { 4: JUST_DIED, 5: { fault: faultNumber('disk-stalled') } },
+        (commands) => commands.remove(2, CALL),
+        'unhealthy',
+      ],
+      [
+        'removal of a voter with a full disk',
+        3,
+        { 2: { fault: faultNumber('disk-full') }, 3: JUST_DIED },
+        (commands) => commands.remove(2, CALL),
+        'unhealthy',
+      ],
+      ['removal of the dead voter', 3, { 3: JUST_DIED }, (commands) => commands.remove(3, CALL), 'done'],
+      ['removal of a learner', 3, { 3: JUST_DIED }, (commands) => commands.remove(9, CALL), 'done'],
+      ['removal of one of five', 5, { 3: JUST_DIED }, (commands) => commands.remove(2, CALL), 'done'],
+    ])('just after a death: %s', async (_, voters, peers, command, expected) => {
+      const { node, state, commands } = await lead({ voters, learners: [recordOf(9)] });
+      await pass(11_000);
+      const { confState } = state;
+      node.peers = peers;
+      const outcome = outcomeOf(command(commands));
+      await pass(expected === 'done' ? 0 : 1300);
+      expect(await outcome).toBe(expected);
+      expect(state.confState === confState).toBe(expected !== 'done');
+      expect(node.transferLeadership).not.toHaveBeenCalled();
+    });
+
+    it.each<[string, Step, string]>([
+      ['goes ahead when a late voter answers', () => undefined, 'done'],
+      ['ends with the leadership that asked', ({ node }) => node.elect(1), 'unavailable'],
+    ])('%s', async (_, step, expected) => {
+      const leader = await lead();
+      await pass(11_000);
+      leader.node.peers = { 3: JUST_DIED };
+      const outcome = outcomeOf(leader.commands.remove(2, CALL));
+      await pass(700);
+      expect(leader.state.confState.voters).toEqual([1, 2, 3]);
+      leader.node.peers = {};
+      step(leader);
+      await pass(20);
+      expect(await outcome).toBe(expected);
+    });
+
+    it.each([
+      [{}, [1, 3, 4]],
+      [{ 4: JUST_DIED }, [1, 2, 3, 4]],
+    ])('by a drain, beside %o, leaves the voters %j', async (peers, voters) => {
+      const { node, state, commands } = await lead({ voters: 4, policy: { activeSize: 3 } }, 0);
+      node.peers = peers;
+      await commands.drain(2, true, CALL);
+      await pass(900);
+      if (4 in peers) node.peers = { 4: DOWN };
+      await pass(3000);
+      expect(state.confState.voters).toEqual(voters);
+    });
+  });
+
   it.each(['remove', 'demote'] as const)('to %s the leader is left to its successor', async (command) => {
     const { node, state, commands } = await lead();
     await pass(11_000);
@@ -356,6 +430,46 @@ describe('a request to leave', () => {
     await leave(leader, 3, true);
     await pass(19_000);
     expect(leader.state.confState.voters).toEqual(voters);
+  });
+
+  it('is refused just after the death of another voter, and leaves no request behind', async () => {
+    const leader = await lead();
+    leader.node.peers = { 3: { answeredMs: 100 } };
+    const refused = expect(leave(leader, 2)).rejects.toMatchObject({ reason: 'needed' });
+    await pass(1300);
+    await refused;
+    expect(leader.departures.isStaying(2)).toBe(true);
+  });
+
+  it('that was accepted waits for a voter that fails later, until it is withdrawn', async () => {
+    const leader = await lead({ policy: { stabilizationTimeMs: 0 } });
+    await leave(leader, 2);
+    leader.node.peers = { 3: DOWN };
+    await pass(3000);
+    expect(await leave(leader, 2)).toContain('too few answer');
+    expect(await leader.departures.cancel(2, CALL)).toBe(true);
+    leader.node.peers = {};
+    await pass(15_000);
+    expect(leader.state.confState.voters).toEqual([1, 2, 3]);
+  });
+
+  it('can be withdrawn while the leader checks it', async () => {
+    const leader = await lead();
+    leader.node.peers = { 3: { answeredMs: 100 } };
+    const refused = expect(leave(leader, 2)).rejects.toMatchObject({ reason: 'withdrawn' });
+    await leader.departures.cancel(2, CALL);
+    leader.node.peers = {};
+    await pass(100);
+    await refused;
+    expect(leader.departures.isStaying(2)).toBe(true);
+  });
+
+  it('cannot be withdrawn for a machine that stops, nor after the removal', async () => {
+    const leader = await lead({ policy: { paused: true } });
+    await leave(leader, 2, true);
+    await expect(leader.departures.cancel(2, CALL)).rejects.toMatchObject({ reason: 'stopping' });
+    await leader.node.remove(2);
+    expect(await leader.departures.cancel(2, CALL)).toBe(false);
   });
 
   it('outlasts the removal, but only for the incarnation that was asked', async () => {

@@ -33,13 +33,15 @@ function begin(cluster: Cluster = {}): { deps: ExecuteActionDeps; changes: ConfC
   const confState = { voters: [1, 3, 5], learners: [2, 4, 99] };
   const node = {
     isLeader,
+    term,
+    rollCall: () => 1,
     readBarrier: cluster.barrier ?? (async () => {}),
     status: () => ({
       term,
       confState,
       confIndex: confIndex + changes.length,
       lastIndex: 40,
-      peers: cluster.peers?.() ?? [],
+      peers: cluster.peers?.() ?? [1, 2, 3, 4, 99].map((id) => ({ id, answeredMs: null, answeredRound: 1 })),
     }),
     changeMembership: async (change: ConfChange) => {
       await cluster.answer?.();
@@ -54,7 +56,13 @@ function begin(cluster: Cluster = {}): { deps: ExecuteActionDeps; changes: ConfC
   const member = { id: 5, node, config: { electionTimeoutMs: 1000, heartbeatIntervalMs: 1 }, state };
   const registry = { views: () => [{ registrationId: 7, untrusted: cluster.untrusted }] };
   return {
-    deps: { member, standbys: registry, alarms: new Alarms(), commands: 0 } as unknown as ExecuteActionDeps,
+    deps: {
+      member,
+      standbys: registry,
+      alarms: new Alarms(),
+      commands: 0,
+      answering: new Set(),
+    } as unknown as ExecuteActionDeps,
     changes,
   };
 }

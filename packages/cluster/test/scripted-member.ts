@@ -33,6 +33,7 @@ class ScriptedNode extends EventEmitter {
   readBarrier: () => Promise<void> = vi.fn(async () => undefined);
   transferLeadership: (to: number | 'any') => Promise<void> = vi.fn(async () => undefined);
   readonly #state: ClusterStateMachine;
+  #round = 0;
 
   constructor(state: ClusterStateMachine) {
     super();
@@ -52,6 +53,10 @@ class ScriptedNode extends EventEmitter {
 
   prioritizeLearners(): void {}
 
+  rollCall(): number {
+    return ++this.#round;
+  }
+
   reportFault(fault: number): void {
     this.fault = fault;
   }
@@ -63,6 +68,8 @@ class ScriptedNode extends EventEmitter {
       id,
       isLearner: confState.learners.includes(id),
       ...healthy,
+      // A member whose last answer has an age is not answering.
+      answeredRound: this.peers[id]?.answeredMs === undefined || this.peers[id].answeredMs === 0 ? this.#round : 0,
       ...this.peers[id],
     }));
     const log = { lastIndex: 9000, commit: performance.now(), committedInTerm: true, recovering: null };

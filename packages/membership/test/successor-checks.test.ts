@@ -27,6 +27,21 @@ describe('a drain', () => {
     expect(verdict(checkDrain(view(members), id))).toBe('ok');
   });
 
+  it('counts the learners that replace drained voters, each voter once', () => {
+    const replacing = (id: number, replaces: number, more = {}) =>
+      learner(id, { ...FOR_SIZE, replaces, origin: 'automation', ...more });
+    const third = (learners: MemberView[], standbys = [standby(9)]) =>
+      checkDrain(
+        view([voter(1, DRAINED), voter(2, DRAINED), voter(3), ...learners], { standbys }),
+        3,
+        policy({ activeSize: 3 }),
+      ).ok;
+    expect(third([replacing(4, 1), replacing(5, 2)])).toBe(true);
+    expect(third([replacing(4, 1), replacing(5, 2)], [])).toBe(false);
+    expect(third([replacing(4, 1), replacing(5, 1)])).toBe(false);
+    expect(third([replacing(4, 1), replacing(5, 2, { lost: true })])).toBe(false);
+  });
+
   it('does not count standbys whose activation would exceed activeSize', () => {
     const cluster = view(TRIO, { standbys: [standby(9)] });
     expect(checkDrain(cluster, 3, policy({ activeSize: 2 }))).toMatchObject({ reason: 'two-voters' });
@@ -119,5 +134,28 @@ describe('the next leader', () => {
       ok: false,
       text: 'no other voter answers and replicates',
     });
+  });
+});
+
+describe('a request to leave, while another voter is down', () => {
+  const down = (more = {}) => voter(3, { answers: false, ...more });
+  const check = (members: MemberView[], id: number, standbys: StandbyView[] = [], stops = false) =>
+    verdict(checkLeave(view(members, { standbys }), id, policy(), NOW_MS, stops));
+
+  it('is refused if the quorum needs the voter', () => {
+    expect(check([...PAIR, down()], 2)).toBe(
+      `needed: the quorum needs ${n(2)}, and nobody can take its place: there is no standby. First repair or remove ` +
+        `the voters that do not work: ${n(3)}`,
+    );
+  });
+
+  it.each<[string, Parameters<typeof check>]>([
+    ['a standby can take its place', [[...PAIR, down()], 2, [standby(9)]]],
+    ['its machine stops in any case', [[...PAIR, down()], 2, [], true]],
+    ['it is the voter that is down', [[...PAIR, down()], 3]],
+    ['the other one is being removed', [[...PAIR, down(DRAINED)], 2]],
+    ['the rest is a quorum', [[...PAIR, down(), voter(4)], 2]],
+  ])('is allowed if %s', (_, args) => {
+    expect(check(...args)).toBe('ok');
   });
 });

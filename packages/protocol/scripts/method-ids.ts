@@ -68,6 +68,7 @@ export const methodIds: Readonly<Record<string, number>> = {
   'understudy.v1.Ladder/MemberView': 74,
   'understudy.v1.Departure/Leave': 75,
   'understudy.v1.Ladder/StandbyRemove': 76,
+  'understudy.v1.Departure/CancelLeave': 77,
   'understudy.v1.Standby/Register': 80,
   'understudy.v1.Observer/Observe': 81,
   'understudy.v1.Observer/Report': 82,

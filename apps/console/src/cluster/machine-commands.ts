@@ -97,5 +97,5 @@ function rowsOf(machine: Machine): (Row | false)[] {
 
 async function leave(id: number, options: RunOptions): Promise<void> {
   const { left, waitsFor } = await client().ladder.leave(id, options);
-  if (!left) throw new Error(`It has not left within a minute, and stays: ${waitsFor}`);
+  if (!left) throw new Error(`It has not left, and stays: ${waitsFor}`);
 }

@@ -67,6 +67,7 @@ const SCENARIOS: Readonly<Record<string, (words: readonly string[], flags: Flags
   'move-leader': on('move-leader'),
   drain: (words, flags) => on(flags.cancel === true ? 'cancel-drain' : 'drain')(words, flags),
   leave: (words, flags) => {
+    if (flags.cancel === true) throw badArgs('leave --cancel has no preview: the member stays as it is');
     const { command } = on('leave')(words, flags);
     return { command: { ...command, type: 'leave', waitMs: leaveWaitMs(flags.wait ?? '') } };
   },
@@ -80,7 +81,8 @@ const SCENARIOS: Readonly<Record<string, (words: readonly string[], flags: Flags
   },
 };
 
-function mayChangeVoters(path: string, words: readonly string[]): boolean {
+function mayChangeVoters(path: string, words: readonly string[], flags: Flags): boolean {
+  if (path === 'leave') return flags.cancel !== true;
   if (path === 'policy set') return words.some((word) => word.startsWith('activeSize='));
   return !['member update', 'move-leader', 'standby approve', 'standby remove', 'pause'].includes(path);
 }
@@ -92,7 +94,7 @@ export function addPreviews(program: Command, context: RunContext): void {
     command.option('--dry-run', 'only show what would happen, step by step').hook('preAction', async () => {
       const { dryRun = false, ...flags } = command.opts<Flags & { dryRun?: boolean }>();
       if (!dryRun) {
-        if (mayChangeVoters(path, command.args)) context.forecast = () => scenario(command.args, flags);
+        if (mayChangeVoters(path, command.args, flags)) context.forecast = () => scenario(command.args, flags);
         return;
       }
       await printWhatIf(context, command, scenario(command.args, flags));

@@ -70,8 +70,7 @@ describe('a member that leaves', { timeout: 240_000 }, () => {
     const id = await idOf(asked);
     // Before the leader takes it for silent.
     await down.process.end('SIGKILL');
-    const answer = await client.ladder.leave(id, { waitMs: 3000 });
-    expect(answer).toMatchObject({ left: false, waitsFor: expect.stringMatching(/too few answer|about to remove/) });
+    await expect(client.ladder.leave(id)).rejects.toThrow(/the quorum needs .* nobody can take its place/);
     await load.more(5);
     down.process.start();
     await seen('a rollout may go on', async () => (await fetch(`${down.clientUrl}/readyz/rollout`)).ok);

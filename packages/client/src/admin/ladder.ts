@@ -2,8 +2,10 @@
 import {
   AddedRole,
   type AddMemberResponse,
+  type CancelLeaveResponse,
   type ClusterStatusResponse,
   type DemoteMemberResponse,
+  DepartureService,
   type DrainResponse,
   LadderService,
   type LeaveResponse,
@@ -189,11 +191,20 @@ export class Ladder {
   /**
    * Removes a member gracefully: it hands over its leadership and its vote, and its process shuts down. A machine with
    * the same address may join again. Resolves when it has left, or after `waitMs` with `left: false` and the reason in
-   * `waitsFor`.
-   * @throws ClientError NOT_FOUND; FAILED_PRECONDITION for the last machine; PERMISSION_DENIED without the role root
+   * `waitsFor`. Aborting the call withdraws the request.
+   * @throws ClientError NOT_FOUND; FAILED_PRECONDITION for a voter that cannot be spared; PERMISSION_DENIED without the role root
    */
   leave(id: number, options: LeaveOptions = NO_OPTIONS): Promise<LeaveResponse> {
     return leave(this.dispatcher, id, options);
+  }
+
+  /**
+   * Withdraws the request that a member leaves, if there is one. The answer has `left: true` if that was too late.
+   * @throws ClientError NOT_FOUND; FAILED_PRECONDITION if the member's own process is stopping; PERMISSION_DENIED without
+   * the role root
+   */
+  cancelLeave(id: number, options: CallOptions = NO_OPTIONS): Promise<CancelLeaveResponse> {
+    return this.dispatcher.ask(DepartureService.methods.cancelLeave, { id }, options);
   }
 
   /** The standbys. One that waits for an approval has the reason in `untrusted`. */

@@ -21,6 +21,7 @@ const IDEMPOTENT: ReadonlySet<string> = new Set([
   LeaseService.methods.leaseKeepAlive.path,
   MaintenanceService.methods.defragment.path,
   DepartureService.methods.leave.path,
+  DepartureService.methods.cancelLeave.path,
   LadderService.methods.drain.path,
   LadderService.methods.pause.path,
   LadderService.methods.resume.path,

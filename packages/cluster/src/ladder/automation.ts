@@ -34,7 +34,7 @@ export function startAutomation<Inspector extends MachineInspector>(
     changes: new PolicyChanges(member, policy, queue, replicaSet),
     executor,
     commands: new MemberCommands({ member, policy, executor, queue }),
-    departures: new Departures(member, policy, executor),
+    departures: new Departures(member, policy, executor, queue),
     version: new VersionRaiser(member),
   };
 }

@@ -1,19 +1,20 @@
 /**
  * Executes one planned action. The leader proposes it only if a quorum has just confirmed its leadership, if term and
- * configuration are still those of the plan, if no operator has given a command since, and if the learners to promote
- * are still in sync. All of this is checked in the turn that proposes.
+ * configuration are still those of the plan, if no operator has given a command since, if the learners to promote are
+ * still in sync, and if the future voters have just answered. All of this is checked in the turn that proposes.
  */
 
 import assert from 'node:assert';
 import { setTimeout } from 'node:timers/promises';
-import type { RaisedAlarm } from '@understudy/membership';
-import { type Action, type CheckResult, quorumSize } from '@understudy/membership';
+import type { Action, CheckResult, RaisedAlarm } from '@understudy/membership';
 import type { PeerProgress } from '@understudy/raft-node';
 import type { LocalMember } from '../member/local-member.js';
+import { nameById } from '../member/member-name.js';
 import { formatId } from '../records/member-id.js';
 import type { StandbyRegistry } from '../registry/standby-registry.js';
 import type { ActionOutcome } from './decision-log.js';
 import { ActionDropped, plannedChange, SYSTEM_ID_AND_CLOCK } from './planned-change.js';
+import { RollCall } from './roll-call.js';
 
 export interface ExecuteActionDeps {
   readonly member: LocalMember;
@@ -21,6 +22,8 @@ export interface ExecuteActionDeps {
   readonly standbys: StandbyRegistry;
   /** `AutomationTable.commands` when the action was planned. */
   readonly commands: number;
+  /** The members that answered in the view of the plan. */
+  readonly answering: ReadonlySet<number>;
   /** Whether an operator's command is between its entries. */
   readonly isSuspended?: () => boolean;
   /** Validates a learner as it is now: the log may have grown by any amount since the plan. */
@@ -46,11 +49,10 @@ export async function executeAction(deps: ExecuteActionDeps, action: Action): Pr
     return notDone('dropped', `no quorum answers: ${(error as Error).message}`);
   }
   if (action.type === 'remove') await untilFollowing(deps.member, action.memberIds);
-  if (action.type === 'remove' && action.cause === 'left' && !(await othersAnswer(deps.member, action.memberIds))) {
-    return notDone('dropped', 'too few of the voters that would be left have just answered');
-  }
+  const unconfirmed = await whyUnconfirmed(deps, action);
   const outdated = whyOutdated(deps, action);
   if (outdated !== null) return notDone('dropped', outdated, true);
+  if (unconfirmed !== null) return notDone('dropped', unconfirmed);
   assertRoles(deps.member, action);
   try {
     const configIndex = await run(deps, action);
@@ -83,25 +85,27 @@ async function untilFollowing({ node, config }: LocalMember, ids: readonly numbe
   while (node.status().peers.some(isBehind) && performance.now() < untilMs) await setTimeout(heartbeatIntervalMs);
 }
 
-/**
- * A voter that leaves may reduce the failure tolerance to zero. The plan counts a voter that failed within the last
- * election timeout, so the voters that are left must be a quorum by answers that come after it.
- */
-async function othersAnswer({ node, config, id }: LocalMember, leavingIds: readonly number[]): Promise<boolean> {
-  const { electionTimeoutMs, heartbeatIntervalMs } = config;
+/** The voters after the action; null if it does not change them. */
+function votersAfter({ node }: LocalMember, action: Action): number[] | null {
   const { voters } = node.status().confState;
-  const rest = voters.filter((voter) => !leavingIds.includes(voter));
-  if (rest.length === voters.length) return true;
-  // The time since a member's last answer is counted in ticks.
-  for (let waitedMs = 0; waitedMs <= electionTimeoutMs; waitedMs += heartbeatIntervalMs) {
-    const fresh = node
-      .status()
-      .peers.filter(({ answeredMs }) => (answeredMs ?? Infinity) + heartbeatIntervalMs < waitedMs);
-    const answering = rest.filter((voter) => voter === id || fresh.some((peer) => peer.id === voter));
-    if (answering.length >= quorumSize(rest.length)) return true;
-    await setTimeout(heartbeatIntervalMs);
-  }
-  return false;
+  const staying = voters.filter((id) => !demotedOrRemovedBy(action).includes(id));
+  const promoted = promotedBy(action);
+  return staying.length === voters.length && promoted.length === 0 ? null : [...staying, ...promoted];
+}
+
+/**
+ * The plan counts a member that failed within the last election timeout. So a quorum of the future voters must answer
+ * now. The action is also dropped if one of them turns out to be down, since the plan's failure tolerance was wrong then.
+ */
+async function whyUnconfirmed({ member, answering }: ExecuteActionDeps, action: Action): Promise<string | null> {
+  const voters = votersAfter(member, action);
+  if (voters === null) return null;
+  const counted = voters.filter((id) => answering.has(id));
+  const rollCall = new RollCall(member);
+  await rollCall.until(() => rollCall.whyNoQuorum(voters) === null && !counted.some((id) => rollCall.isAwaited(id)));
+  const down = counted.find((id) => !rollCall.hasAnswered(id) && !rollCall.isAwaited(id));
+  if (down !== undefined) return `${nameById(member.state, down)} no longer answers`;
+  return rollCall.whyNoQuorum(voters);
 }
 
 function whyOutdated(deps: ExecuteActionDeps, action: Action): string | null {

@@ -242,7 +242,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     }
     this.#acting = true;
     try {
-      await this.#act(now.actions, commands);
+      await this.#act(now.actions, commands, view);
     } finally {
       this.#acting = false;
       this.poke();
@@ -250,11 +250,12 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   }
 
   /** Executes the actions in their order, until one fails. */
-  async #act(actions: readonly Action[], commands: number): Promise<void> {
+  async #act(actions: readonly Action[], commands: number, view: ClusterView): Promise<void> {
     const { member, policy, standbys } = this.#deps;
     const check = (id: number): CheckResult => checkPromote(this.view(), id, policy.policy);
     const isSuspended = (): boolean => this.#isSuspended;
-    const deps = { member, alarms: this.#alarms, standbys, commands, isSuspended, checkPromote: check };
+    const answering = new Set(view.members.flatMap(({ id, answers }) => (answers ? id : [])));
+    const deps = { member, alarms: this.#alarms, standbys, commands, answering, isSuspended, checkPromote: check };
     for (const action of actions) {
       if (this.#stopped) return;
       const { term } = action;

@@ -1,48 +1,30 @@
-/** The leader's view counts an answer for an election timeout. Whoever is about to stop a machine needs to know better. */
+/** Stricter versions of the leader's view, for whoever is about to stop a machine. */
 
-import { setTimeout } from 'node:timers/promises';
 import type { ClusterView } from '@understudy/membership';
-import type { MemberSettings } from '../member/local-member.js';
-import type { ClusterMember } from '../member/start-member.js';
+import type { LocalMember } from '../member/local-member.js';
 import type { LadderExecutor } from './executor.js';
-
-/** An answer that was on its way at the call has arrived by the second tick, a whole heartbeat interval later. */
-const TICKS_IN_FLIGHT = 2;
+import { RollCall } from './roll-call.js';
 
 /** The leader's view, in which only those members answer that have done so in this time. */
-export function answeredWithin(view: ClusterView, node: ClusterMember['node'], maxAgeMs: number): ClusterView {
+export function answeredWithin(view: ClusterView, node: LocalMember['node'], maxAgeMs: number): ClusterView {
   const { peers } = node.status();
-  return withAnswersOf(view, (id) => (peers.find((peer) => peer.id === id)?.answeredMs ?? Infinity) <= maxAgeMs);
-}
-
-function withAnswersOf(view: ClusterView, counts: (id: number) => boolean): ClusterView {
+  const counts = (id: number): boolean => (peers.find((peer) => peer.id === id)?.answeredMs ?? Infinity) <= maxAgeMs;
   const members = view.members.map((one) =>
     one.id === view.leaderId || counts(one.id) ? one : { ...one, answers: false },
   );
   return { ...view, members };
 }
 
-/** Resolves with a view in which only those members answer that have done so since this call. */
+/**
+ * Resolves with a view in which only those members answer that have done so since this call; with null if this
+ * leadership has ended meanwhile. It does not wait for a member without a connection.
+ */
 export async function freshView(
-  { node, transport }: ClusterMember,
-  executor: LadderExecutor,
-  { heartbeatIntervalMs, electionTimeoutMs }: MemberSettings,
-): Promise<ClusterView> {
-  const untilMs = performance.now() + electionTimeoutMs;
-  let ticks = 0;
-  const count = (): void => {
-    ticks += 1;
-  };
-  node.on('tick', count);
-  try {
-    for (;;) {
-      const view = withAnswersOf(executor.view(), (id) => transport.peerStatus(id)?.connected === true);
-      const fresh = answeredWithin(view, node, (ticks - TICKS_IN_FLIGHT) * heartbeatIntervalMs);
-      const isAwaited = view.members.some(({ answers }, at) => answers && !fresh.members[at]?.answers);
-      if (!isAwaited || performance.now() >= untilMs) return fresh;
-      await setTimeout(heartbeatIntervalMs / 2);
-    }
-  } finally {
-    node.off('tick', count);
-  }
+  member: LocalMember,
+  executor: Pick<LadderExecutor, 'view'>,
+  isConnected: (id: number) => boolean,
+): Promise<ClusterView | null> {
+  const rollCall = new RollCall(member);
+  await rollCall.until(() => !member.state.members.list().some(({ id }) => rollCall.isAwaited(id) && isConnected(id)));
+  return rollCall.isValid ? rollCall.applyTo(executor.view()) : null;
 }

@@ -1,7 +1,8 @@
 /**
  * An operator's commands on members, which the leader carries out. The checks of `membership` are applied to its
  * present view, and then the change is proposed. The services translate refusals. If another change is under way, or a
- * leader has just been elected, the command waits and is checked again.
+ * leader has just been elected, the command waits and is checked again. A command that changes the voters at once must
+ * also pass its check by a roll call. The others only mark a member, and the executor makes the roll call for each step.
  */
 
 import { once } from 'node:events';
@@ -34,11 +35,13 @@ import type { CurrentPolicy } from './current-policy.js';
 import type { LadderExecutor } from './executor.js';
 import { type NewMember, type OperatorCommand, operatorChange } from './operator-change.js';
 import { SYSTEM_ID_AND_CLOCK, unusedId } from './planned-change.js';
+import { RollCall } from './roll-call.js';
 
 /** How long a command waits for a change that is under way, unless its caller has less time. */
 const WAIT_MS = 5000;
 
 type Check = (view: ClusterView) => CheckResult;
+type VoteCommand = 'promote' | 'demote' | 'remove';
 
 /** A check refused the command. */
 export class RefusedChange extends Error {
@@ -73,11 +76,13 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     const id = unusedId(member.state.members, SYSTEM_ID_AND_CLOCK);
     const add = async (): Promise<void> => {
       const { role, peerUrls, replaces = 0 } = given;
-      this.#validate((view) =>
+      const check: Check = (view) =>
         replaces === 0
           ? checkAddMember(view, { id, role, peerUrls }, policy.policy, this.#options)
-          : checkReplace(view, { id, peerUrls, replaces }, policy.policy),
-      );
+          : checkReplace(view, { id, peerUrls, replaces }, policy.policy);
+      this.#validate(check);
+      // The new voter cannot answer before it is added.
+      if (role === 'voter') this.#validate(await this.#byRollCall(check, member.state.confState.voters));
       await this.#change({ ...given, type: 'add', id, addedAtMs: Date.now() }, call);
     };
     await this.#attempt(call, given.role === 'voter' ? () => queue.run(call, add) : add);
@@ -210,17 +215,43 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     await this.#deps.member.node.readBarrier({ timeoutMs }).catch(() => undefined);
   }
 
-  #changeVote(type: 'promote' | 'demote' | 'remove', id: number, call: Call, check: Check): Promise<void> {
+  #changeVote(type: VoteCommand, id: number, call: Call, check: Check): Promise<void> {
     const { member, queue } = this.#deps;
     return this.#attempt(call, () =>
       queue.run(call, async () => {
         this.#throwIfJoint();
         this.#requireMember(id);
         this.#validate(check);
+        const fresh = await this.#freshCheck(type, id, check);
+        this.#validate(fresh);
         if (id === member.id) await this.#handOver();
-        await this.#withSize(type, id, check, () => this.#change({ type, id }, call));
+        await this.#withSize(type, id, fresh, () => this.#change({ type, id }, call));
       }),
     );
+  }
+
+  async #freshCheck(type: VoteCommand, id: number, check: Check): Promise<Check> {
+    const { voters } = this.#deps.member.state.confState;
+    const others = voters.filter((voter) => voter !== id);
+    if (type === 'promote') return this.#byRollCall(check, [...others, id]);
+    return voters.includes(id) ? this.#byRollCall(check, others, id) : check;
+  }
+
+  /**
+   * Makes a roll call, and returns the check that rests on it: only members that have answered count, and they must be a
+   * quorum of `voters`. Resolves as soon as that check passes, or when the missing answers are overdue.
+   */
+  async #byRollCall(check: Check, voters: readonly number[], leavingId = 0): Promise<Check> {
+    if (!this.#options.strict) return check;
+    const { member, executor } = this.#deps;
+    const rollCall = new RollCall(member);
+    const fresh: Check = (view) => {
+      if (!rollCall.isValid) throw this.#notLeader();
+      const text = rollCall.whyNoQuorum(voters);
+      return text === null ? check(rollCall.applyTo(view, leavingId)) : { ok: false, reason: 'unhealthy', text };
+    };
+    await rollCall.until(() => rollCall.whyNoQuorum(voters) === null && fresh(executor.view()).ok);
+    return fresh;
   }
 
   /** Makes the change together with the change of the size that follows from it. `check` is repeated after a wait. */

@@ -22,7 +22,9 @@ export type LeaderRequest =
   /** 0.2.0 sends `set-spares` if the settings have `spareLearners`. */
   | { readonly kind: 'set-policy' | 'set-spares'; readonly settings: ReplicaPolicy }
   | { readonly kind: 'rollout'; readonly question: RolloutQuestion }
-  | { readonly kind: 'leave'; readonly id: number; readonly withinMs: number };
+  | { readonly kind: 'leave'; readonly id: number; readonly withinMs: number }
+  /** A leader of 0.2.0 refuses it. */
+  | { readonly kind: 'cancel-leave'; readonly id: number };
 
 export interface Leader {
   readonly member: LocalMember;
@@ -62,6 +64,8 @@ export async function answerAsLeader(leader: Leader, request: LeaderRequest, lim
     }
     case 'leave':
       return departures.leave({ id: request.id, timeoutMs: request.withinMs, stops: false }, limit);
+    case 'cancel-leave':
+      return departures.cancel(request.id, limit);
     default:
       throw new ClusterError('refused', 'the leader runs an earlier release, which does not know this request');
   }

@@ -210,11 +210,10 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   }
 
   async #freshView(timeoutMs: number): Promise<ClusterView> {
-    const { node } = this.member;
-    const { term } = node;
-    const view = await withTimeout(freshView(this.member, this.automation.executor, this.#config), timeoutMs);
+    const isConnected = (id: number): boolean => this.member.transport.peerStatus(id)?.connected === true;
+    const view = await withTimeout(freshView(this.#local, this.automation.executor, isConnected), timeoutMs);
     if (view === undefined) throw new ClusterError('timeout', 'the leader has not heard from all members in time');
-    if (node.isLeader && node.term === term) return view;
+    if (view !== null) return view;
     throw new ClusterError('unavailable', 'the leader is changing');
   }
 

@@ -141,7 +141,10 @@ export interface Replica<State extends ReplicaState = ReplicaState> extends Asyn
   explain(options?: CallOptions): Promise<Explanation>;
   /** Changes these settings for the whole cluster, and keeps the others. */
   setPolicy(settings: ReplicaPolicy, options?: CallOptions): Promise<void>;
-  /** Hands this machine's vote to another, leaves the cluster, and stops. The default timeout is a minute. */
+  /**
+   * Hands this machine's vote to another, leaves the cluster, and stops. The default timeout is a minute. Rejects with
+   * `refused` if the quorum needs this voter and nobody can take its place. Aborting the call withdraws the request.
+   */
   leave(options?: CallOptions): Promise<void>;
   /** Hands over leadership, and closes everything. The machine stays a member. Never rejects. */
   stop(): Promise<void>;

@@ -218,6 +218,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
       const timeoutMs = options?.timeoutMs ?? LEAVE_TIMEOUT_MS;
       await this.#calls.retry({ ...options, timeoutMs }, false, () => this.#leave(timeoutMs, options?.signal));
     } catch (error) {
+      if (options?.signal?.aborted) await this.#cancelLeave();
       // The machine may have left before this call.
       if (this.#endError === null || (await this.#machine.ended).kind !== 'left') throw error;
     }
@@ -267,6 +268,13 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
         details,
       );
     throw new ClusterError('unavailable', `this machine has not left: ${result.reason}`, details);
+  }
+
+  /** Never rejects: a request that cannot be withdrawn expires at its timeout. */
+  async #cancelLeave(): Promise<void> {
+    const { mode } = this.#machine;
+    if (mode?.kind !== 'peer') return;
+    await this.#calls.ask({ kind: 'cancel-leave', id: mode.memberId }, undefined).catch(() => undefined);
   }
 
   async #change(kind: 'add-learner' | 'promote' | 'remove', url: string, options?: CallOptions): Promise<void> {

@@ -20,6 +20,12 @@ export type RefusalReason =
   | 'unhealthy'
   /** No voter would be left. */
   | 'last-voter'
+  /** The other voters are no quorum without this one, and no machine could take its place. */
+  | 'needed'
+  /** The member leaves because its machine stops, which no command can undo. */
+  | 'stopping'
+  /** The request was withdrawn while the leader checked it. */
+  | 'withdrawn'
   /** Only learners can be promoted. */
   | 'not-learner'
   /** The learner does not answer. */

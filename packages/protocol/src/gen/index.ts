@@ -192,6 +192,8 @@ export {
   StandbyRemoval,
   LeaveRequest,
   LeaveResponse,
+  CancelLeaveRequest,
+  CancelLeaveResponse,
   ObserveRequest,
   Observation,
   ClusterState,

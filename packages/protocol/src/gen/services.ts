@@ -134,6 +134,8 @@ import {
   StandbyInstruction,
   LeaveRequest,
   LeaveResponse,
+  CancelLeaveRequest,
+  CancelLeaveResponse,
   ObserveRequest,
   Observation,
   ReportRequest,
@@ -1091,7 +1093,10 @@ export const StandbyService: {
 
 export const DepartureService: {
   readonly typeName: 'understudy.v1.Departure';
-  readonly methods: { readonly leave: MethodDescriptor<LeaveRequest, LeaveResponse, 'unary'> };
+  readonly methods: {
+    readonly leave: MethodDescriptor<LeaveRequest, LeaveResponse, 'unary'>;
+    readonly cancelLeave: MethodDescriptor<CancelLeaveRequest, CancelLeaveResponse, 'unary'>;
+  };
 } = {
   typeName: 'understudy.v1.Departure',
   methods: {
@@ -1104,6 +1109,17 @@ export const DepartureService: {
       output: LeaveResponse,
       http: [{ method: 'POST', path: '/understudy/v1/leave' }],
       id: 75,
+      permission: 'admin',
+    },
+    cancelLeave: {
+      service: 'understudy.v1.Departure',
+      name: 'CancelLeave',
+      path: '/understudy.v1.Departure/CancelLeave',
+      kind: 'unary',
+      input: CancelLeaveRequest,
+      output: CancelLeaveResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/leave/cancel' }],
+      id: 77,
       permission: 'admin',
     },
   },

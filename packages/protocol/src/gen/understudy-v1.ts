@@ -6302,6 +6302,8 @@ export interface LeaveRequest {
   timeoutMs: number;
   /** its machine stops in any case: voters that are down are removed if the quorum depends on it */
   stops: boolean;
+  /** For a repeated call: it only asks about the request in force, so that it does not renew one that was withdrawn. */
+  onlyAsks?: boolean | undefined;
 }
 
 export function sizeLeaveRequest(m: LeaveRequest): number {
@@ -6309,6 +6311,7 @@ export function sizeLeaveRequest(m: LeaveRequest): number {
   if (m.id !== 0) n += 1 + sizeOfUint64(m.id);
   if (m.timeoutMs !== 0) n += 1 + sizeOfUint64(m.timeoutMs);
   if (m.stops) n += 2;
+  if (m.onlyAsks !== undefined) n += 2;
   return n;
 }
 
@@ -6325,12 +6328,17 @@ export function writeLeaveRequest(m: LeaveRequest, w: WireWriter): void {
     w.byte(24);
     w.bool(m.stops);
   }
+  if (m.onlyAsks !== undefined) {
+    w.byte(32);
+    w.bool(m.onlyAsks);
+  }
 }
 
 export function readLeaveRequest(r: WireReader, end: number): LeaveRequest {
   let id: number = 0;
   let timeoutMs: number = 0;
   let stops: boolean = false;
+  let onlyAsks: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -6344,12 +6352,15 @@ export function readLeaveRequest(r: WireReader, end: number): LeaveRequest {
       case 24:
         stops = r.bool(end);
         break;
+      case 32:
+        onlyAsks = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LeaveRequest', LeaveRequest.fields);
     }
   }
 
-  return { id, timeoutMs, stops };
+  return { id, timeoutMs, stops, onlyAsks };
 }
 
 export const LeaveRequest: MessageType<LeaveRequest> = {
@@ -6358,9 +6369,15 @@ export const LeaveRequest: MessageType<LeaveRequest> = {
     /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
     /* @__PURE__ */ describeField(2, 'timeout_ms', 'timeoutMs', 'timeoutMs', 'uint64'),
     /* @__PURE__ */ describeField(3, 'stops', 'stops', 'stops', 'bool'),
+    /* @__PURE__ */ describeField(4, 'only_asks', 'onlyAsks', 'onlyAsks', 'bool', { oneof: '_only_asks' }),
   ],
   create(init?: Partial<LeaveRequest>): LeaveRequest {
-    return { id: init?.id ?? 0, timeoutMs: init?.timeoutMs ?? 0, stops: init?.stops ?? false };
+    return {
+      id: init?.id ?? 0,
+      timeoutMs: init?.timeoutMs ?? 0,
+      stops: init?.stops ?? false,
+      onlyAsks: init?.onlyAsks,
+    };
   },
   sizeOf: sizeLeaveRequest,
   encode(m: LeaveRequest): Uint8Array {
@@ -6384,6 +6401,8 @@ export interface LeaveResponse {
   left: boolean;
   /** why it has not left yet, in words */
   waitsFor: string;
+  /** With `only_asks`: no request is in force, so the member stays. */
+  stays?: boolean | undefined;
 }
 
 export function sizeLeaveResponse(m: LeaveResponse): number {
@@ -6391,6 +6410,7 @@ export function sizeLeaveResponse(m: LeaveResponse): number {
   if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
   if (m.left) n += 2;
   if (m.waitsFor !== '') n += 1 + sizeOfString(m.waitsFor);
+  if (m.stays !== undefined) n += 2;
   return n;
 }
 
@@ -6408,12 +6428,17 @@ export function writeLeaveResponse(m: LeaveResponse, w: WireWriter): void {
     w.byte(26);
     w.string(m.waitsFor);
   }
+  if (m.stays !== undefined) {
+    w.byte(32);
+    w.bool(m.stays);
+  }
 }
 
 export function readLeaveResponse(r: WireReader, end: number): LeaveResponse {
   let header: ResponseHeader | undefined = undefined;
   let left: boolean = false;
   let waitsFor: string = '';
+  let stays: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -6427,12 +6452,15 @@ export function readLeaveResponse(r: WireReader, end: number): LeaveResponse {
       case 26:
         waitsFor = r.string(end);
         break;
+      case 32:
+        stays = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LeaveResponse', LeaveResponse.fields);
     }
   }
 
-  return { header, left, waitsFor };
+  return { header, left, waitsFor, stays };
 }
 
 export const LeaveResponse: MessageType<LeaveResponse> = {
@@ -6441,9 +6469,10 @@ export const LeaveResponse: MessageType<LeaveResponse> = {
     /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
     /* @__PURE__ */ describeField(2, 'left', 'left', 'left', 'bool'),
     /* @__PURE__ */ describeField(3, 'waits_for', 'waitsFor', 'waitsFor', 'string'),
+    /* @__PURE__ */ describeField(4, 'stays', 'stays', 'stays', 'bool', { oneof: '_stays' }),
   ],
   create(init?: Partial<LeaveResponse>): LeaveResponse {
-    return { header: init?.header, left: init?.left ?? false, waitsFor: init?.waitsFor ?? '' };
+    return { header: init?.header, left: init?.left ?? false, waitsFor: init?.waitsFor ?? '', stays: init?.stays };
   },
   sizeOf: sizeLeaveResponse,
   encode(m: LeaveResponse): Uint8Array {
@@ -6459,6 +6488,135 @@ export const LeaveResponse: MessageType<LeaveResponse> = {
   decode(bytes: Uint8Array): LeaveResponse {
     const r = new WireReader(bytes);
     return readLeaveResponse(r, r.end);
+  },
+};
+
+export interface CancelLeaveRequest {
+  id: number;
+}
+
+export function sizeCancelLeaveRequest(m: CancelLeaveRequest): number {
+  let n = 0;
+  if (m.id !== 0) n += 1 + sizeOfUint64(m.id);
+  return n;
+}
+
+export function writeCancelLeaveRequest(m: CancelLeaveRequest, w: WireWriter): void {
+  if (m.id !== 0) {
+    w.byte(8);
+    w.uint64(m.id);
+  }
+}
+
+export function readCancelLeaveRequest(r: WireReader, end: number): CancelLeaveRequest {
+  let id: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        id = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.CancelLeaveRequest', CancelLeaveRequest.fields);
+    }
+  }
+
+  return { id };
+}
+
+export const CancelLeaveRequest: MessageType<CancelLeaveRequest> = {
+  typeName: 'understudy.v1.CancelLeaveRequest',
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  create(init?: Partial<CancelLeaveRequest>): CancelLeaveRequest {
+    return { id: init?.id ?? 0 };
+  },
+  sizeOf: sizeCancelLeaveRequest,
+  encode(m: CancelLeaveRequest): Uint8Array {
+    const w = beginMessage(sizeCancelLeaveRequest(m));
+    writeCancelLeaveRequest(m, w);
+    return w.take();
+  },
+  write: writeCancelLeaveRequest,
+  encodeInto(m: CancelLeaveRequest, w: WireWriter): void {
+    w.reserve(sizeCancelLeaveRequest(m));
+    writeCancelLeaveRequest(m, w);
+  },
+  decode(bytes: Uint8Array): CancelLeaveRequest {
+    const r = new WireReader(bytes);
+    return readCancelLeaveRequest(r, r.end);
+  },
+};
+
+export interface CancelLeaveResponse {
+  header: ResponseHeader | undefined;
+  /** it was too late: the member has left */
+  left: boolean;
+}
+
+export function sizeCancelLeaveResponse(m: CancelLeaveResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.left) n += 2;
+  return n;
+}
+
+export function writeCancelLeaveResponse(m: CancelLeaveResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.left) {
+    w.byte(16);
+    w.bool(m.left);
+  }
+}
+
+export function readCancelLeaveResponse(r: WireReader, end: number): CancelLeaveResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let left: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 16:
+        left = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.CancelLeaveResponse', CancelLeaveResponse.fields);
+    }
+  }
+
+  return { header, left };
+}
+
+export const CancelLeaveResponse: MessageType<CancelLeaveResponse> = {
+  typeName: 'understudy.v1.CancelLeaveResponse',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'left', 'left', 'left', 'bool'),
+  ],
+  create(init?: Partial<CancelLeaveResponse>): CancelLeaveResponse {
+    return { header: init?.header, left: init?.left ?? false };
+  },
+  sizeOf: sizeCancelLeaveResponse,
+  encode(m: CancelLeaveResponse): Uint8Array {
+    const w = beginMessage(sizeCancelLeaveResponse(m));
+    writeCancelLeaveResponse(m, w);
+    return w.take();
+  },
+  write: writeCancelLeaveResponse,
+  encodeInto(m: CancelLeaveResponse, w: WireWriter): void {
+    w.reserve(sizeCancelLeaveResponse(m));
+    writeCancelLeaveResponse(m, w);
+  },
+  decode(bytes: Uint8Array): CancelLeaveResponse {
+    const r = new WireReader(bytes);
+    return readCancelLeaveResponse(r, r.end);
   },
 };
 
@@ -10409,7 +10567,7 @@ export interface BackupStatus {
   error: string;
   /** The index of the last log entry in the last good backup. */
   index: number;
-  /** Absent if all is well; else backup-failing, backup-late, backup-missing or backup-unconfigured. */
+  /** Absent if all is well; else backup-failing, backup-late, backup-missing, backup-not-shared or backup-unconfigured. */
   problem?: string | undefined;
   /** Why no backups are due yet, as during a migration from etcd. It is no problem, and the age stays 0. */
   waiting?: string | undefined;
@@ -11038,6 +11196,8 @@ export interface BackupReportRequest {
   fullError?: string | undefined;
   /** The server of its store, if that has one; empty for the default server. */
   endpoint?: string | undefined;
+  /** The name of a backup that another member wrote, and that has stayed absent from this member's directory. */
+  unseen?: string | undefined;
 }
 
 export function sizeBackupReportRequest(m: BackupReportRequest): number {
@@ -11051,6 +11211,7 @@ export function sizeBackupReportRequest(m: BackupReportRequest): number {
   if (m.corrupt !== undefined) n += 2;
   if (m.fullError !== undefined) n += 1 + sizeOfString(m.fullError);
   if (m.endpoint !== undefined) n += 1 + sizeOfString(m.endpoint);
+  if (m.unseen !== undefined) n += 1 + sizeOfString(m.unseen);
   return n;
 }
 
@@ -11092,6 +11253,10 @@ export function writeBackupReportRequest(m: BackupReportRequest, w: WireWriter):
     w.byte(74);
     w.string(m.endpoint);
   }
+  if (m.unseen !== undefined) {
+    w.byte(82);
+    w.string(m.unseen);
+  }
 }
 
 export function readBackupReportRequest(r: WireReader, end: number): BackupReportRequest {
@@ -11104,6 +11269,7 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
   let corrupt: boolean | undefined = undefined;
   let fullError: string | undefined = undefined;
   let endpoint: string | undefined = undefined;
+  let unseen: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -11135,12 +11301,15 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
       case 74:
         endpoint = r.string(end);
         break;
+      case 82:
+        unseen = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupReportRequest', BackupReportRequest.fields);
     }
   }
 
-  return { memberId, appliedIndex, making, failures, status, hasChanges, corrupt, fullError, endpoint };
+  return { memberId, appliedIndex, making, failures, status, hasChanges, corrupt, fullError, endpoint, unseen };
 }
 
 export const BackupReportRequest: MessageType<BackupReportRequest> = {
@@ -11155,6 +11324,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
     /* @__PURE__ */ describeField(7, 'corrupt', 'corrupt', 'corrupt', 'bool', { oneof: '_corrupt' }),
     /* @__PURE__ */ describeField(8, 'full_error', 'fullError', 'fullError', 'string', { oneof: '_full_error' }),
     /* @__PURE__ */ describeField(9, 'endpoint', 'endpoint', 'endpoint', 'string', { oneof: '_endpoint' }),
+    /* @__PURE__ */ describeField(10, 'unseen', 'unseen', 'unseen', 'string', { oneof: '_unseen' }),
   ],
   create(init?: Partial<BackupReportRequest>): BackupReportRequest {
     return {
@@ -11167,6 +11337,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
       corrupt: init?.corrupt,
       fullError: init?.fullError,
       endpoint: init?.endpoint,
+      unseen: init?.unseen,
     };
   },
   sizeOf: sizeBackupReportRequest,

@@ -94,11 +94,14 @@ const WORDS: ReadonlyMap<string, Words<object>> = new Map([
       ...reset.map((name) => `${name}=default`),
     ),
   ),
-  row(DepartureService.methods.leave, ({ id }, { id: own, state }) => {
+  row(DepartureService.methods.leave, ({ id, onlyAsks }, { id: own, state }) => {
     // Its caller retries it until the member has left.
-    if (state.ladder.leaveOf(id) !== undefined || state.members.get(id) === undefined) return undefined;
+    if (onlyAsks || state.ladder.leaveOf(id) !== undefined || state.members.get(id) === undefined) return undefined;
     return { ...say('leave', 'leave', nameById(state, id)), removesSelf: id === own };
   }),
+  row(DepartureService.methods.cancelLeave, ({ id }, { state }) =>
+    state.ladder.leaveOf(id) === undefined ? undefined : say('cancel-leave', 'leave', '--cancel', nameById(state, id)),
+  ),
   row(ladder.pause, () => say('pause', 'pause')),
   row(ladder.resume, () => say('resume', 'resume')),
   row(ladder.standbyApprove, ({ standby }) => say('approve', 'standby approve', standby)),
