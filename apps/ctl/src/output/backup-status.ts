@@ -7,6 +7,7 @@ const LATE_INTERVALS = 6;
 
 const ADVICE: Readonly<Record<string, readonly string[]>> = {
   'backup-missing': ['If they are gone for good, run "ctl backup reset" to start new ones.'],
+  'backup-not-shared': ['Put the directory on a volume that all members mount, or use an s3: backup URL.'],
   'backup-unconfigured': ['If backups were turned off on purpose, run "ctl backup reset".'],
 };
 

@@ -84,6 +84,8 @@ const MEANINGS: Record<Code, string> = {
   'needs-approval': 'A standby lacks the cluster secret, or waits for `ctl standby approve`.',
   'backup-failing': 'The last attempt at a backup failed.',
   'backup-late': 'The last good backup is older than six times `--backup-interval`.',
+  'backup-not-shared':
+    'A member cannot read the backups that another one writes to a [`file:` URL](backup.md#a-directory).',
   'backup-unconfigured': 'The cluster has made backups, but no running member has `--backup-url`.',
   'migration-pending':
     'The cluster refuses clients until a [migration from etcd](../move-from-etcd.md) ends, but no `ctl migrate` is running.',

@@ -111,7 +111,17 @@ export class BackupCoordinator {
     const memberName = state.members.get(this.#writer)?.name ?? '';
     const error = this.#failure.error || this.#fullFailure.error || this.#otherUrl(writer, nowMs);
     const problem = this.#failure.error === '' ? undefined : this.#failure.problem;
-    return this.#progress.status({ url, intervalMs, fullRunning, memberId: this.#writer, memberName, error, problem });
+    const status = this.#progress.status({
+      url,
+      intervalMs,
+      fullRunning,
+      memberId: this.#writer,
+      memberName,
+      error,
+      problem,
+    });
+    const unshared = status.problem === undefined ? this.#whyUnshared(status, nowMs) : '';
+    return unshared === '' ? status : { ...status, error: unshared, problem: 'backup-not-shared' };
   }
 
   /** Starts the wait for reports, if the term is new. */
@@ -146,6 +156,14 @@ export class BackupCoordinator {
         return `member ${name} has another endpoint in --backup-url, ${report.endpoint || 'the default one'}`;
     }
     return '';
+  }
+
+  #whyUnshared({ url, memberId, memberName }: BackupStatus, nowMs: number): string {
+    const names = [...this.#heard]
+      .filter(([id, { report, atMs }]) => id !== memberId && report.unseen && nowMs - atMs < this.#reportTimeoutMs)
+      .map(([id]) => this.#member.state.members.get(id)?.name)
+      .sort();
+    return names.length === 0 ? '' : `${names.join(', ')} cannot read the backups that ${memberName} writes to ${url}`;
   }
 
   /** A new leader chooses when all have reported, or have had the time to. */

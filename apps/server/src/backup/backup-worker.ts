@@ -27,6 +27,7 @@ import type { BackupProgress } from './backup-progress.js';
 import { Lag } from './lag.js';
 import { memberSource, whyNoBackups } from './member-source.js';
 import { StallGuard } from './stall-guard.js';
+import { VisibilityCheck } from './visibility-check.js';
 
 export interface BackupWorkerDeps {
   readonly member: Member;
@@ -63,6 +64,8 @@ export class BackupWorker {
   readonly #store: ObjectStore;
   /** Null for a store that has timeouts of its own. */
   readonly #guard: StallGuard | null;
+  /** Null unless the store is a directory, which each machine may have for itself. */
+  readonly #visibility: VisibilityCheck | null;
   readonly #lag = new Lag();
   readonly #source: BackupSource;
   readonly #writer: BackupMaker;
@@ -82,6 +85,7 @@ export class BackupWorker {
     this.#config = config;
     this.#guard = deps.store.url.startsWith('file:') ? new StallGuard(deps.store) : null;
     this.#store = this.#guard?.store ?? deps.store;
+    this.#visibility = this.#guard && new VisibilityCheck(this.#store);
     const timeoutMs = (): number =>
       this.#phase === 'running' ? peerTimeoutMs(deps.member.config, LEADER_TIMEOUT_MS) : FINAL_LEADER_TIMEOUT_MS;
     this.#source = memberSource(deps.member, this.#lag, timeoutMs);
@@ -128,15 +132,19 @@ export class BackupWorker {
     const { endpoint } = this.#store;
     const request = { ...own, status, endpoint, hasChanges, corrupt: member.isCorrupt, fullError: this.#fullError };
     const askedAtMs = performance.now();
-    const answer = await report(request, {
-      raw: null,
-      timeoutMs: peerTimeoutMs(member.config, REPORT_TIMEOUT_MS),
-    }).catch(() => undefined);
+    const answer = await report(
+      { ...request, unseen: this.#visibility?.unseen },
+      {
+        raw: null,
+        timeoutMs: peerTimeoutMs(member.config, REPORT_TIMEOUT_MS),
+      },
+    ).catch(() => undefined);
     this.#isReporting = false;
     if (answer?.status === undefined || this.#phase !== 'running') return;
     this.#lag.hear(answer.appliedIndex ?? answer.status.index, askedAtMs, member.state.applied.index);
     this.#follow(answer.status);
     this.#register();
+    this.#checkVisibility();
     if (answer.wantsFull) this.#retryFull();
   }
 
@@ -207,6 +215,14 @@ export class BackupWorker {
     this.#writer.fullNow().catch(() => {
       this.#hasTriedFull = this.#fullError !== undefined;
     });
+  }
+
+  /** The writer checks the store by itself. The ledger of a member that lags may name backups that are deleted by now. */
+  #checkVisibility(): void {
+    if (this.#lag.isLagging(this.#deps.member.state.applied.index, performance.now())) return;
+    const location = this.#source.ledger?.location;
+    const isExpected = this.#writer.duty === 'stand-in' && location?.url === this.#store.url;
+    void this.#visibility?.advance(isExpected ? location.head : null);
   }
 
   /** It is done early: a final upload may have no leader. */

@@ -172,6 +172,11 @@ const KINDS = {
     'Check the mount or the bucket. If the backups are gone for good, run "ctl backup reset" to start new ones.',
     ['backup', 'reset'],
   ],
+  'backup-not-shared': [
+    'warning',
+    'The backups may be on the disk of one machine only',
+    "Copy the writer's backup directory to a volume that all members mount at that path, or use an s3: backup URL.",
+  ],
   'backup-unconfigured': [
     'warning',
     'Backups have stopped',

@@ -123,7 +123,7 @@ export function problemGroups(state: ClusterState): ProblemGroup[] {
 }
 
 interface BackupFault {
-  readonly code: `backup-${'missing' | 'unconfigured' | 'late' | 'failing'}`;
+  readonly code: `backup-${'missing' | 'not-shared' | 'unconfigured' | 'late' | 'failing'}`;
   readonly detail: string;
 }
 
@@ -138,7 +138,8 @@ export function reportedProblems(
 }
 
 function backupFault({ problem, error, ageMs }: BackupStatus): BackupFault | null {
-  if (problem === 'backup-missing' || problem === 'backup-unconfigured') return { code: problem, detail: error };
+  if (problem === 'backup-missing' || problem === 'backup-not-shared' || problem === 'backup-unconfigured')
+    return { code: problem, detail: error };
   if (problem === 'backup-late') return { code: problem, detail: `no good backup for ${Math.round(ageMs / 1000)} s` };
   return error ? { code: 'backup-failing', detail: error } : null;
 }
