@@ -8,6 +8,8 @@ import { campaignRuns } from './campaign-runs.js';
 test.for([
   ['backups', backupPlanOf(1)],
   ['claims', claimsPlanOf(1)],
+  // It begins with a removal just after a death.
+  ['claims', claimsPlanOf(35)],
   ['operations', operationsPlanOf(5)],
 ] as const)('a round of %s breaks no invariant', { timeout: 600_000 }, async ([kind, { setup, faults }]) => {
   const cases = [{ plan: { setup, faults: faults.slice(0, 1) } }];

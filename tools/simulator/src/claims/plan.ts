@@ -18,6 +18,7 @@ export type TrialKind =
   | 'healthy'
   | 'zone'
   | 'takeover'
+  | 'removal'
   | 'rollout'
   | 'recovery'
   | 'clone'
@@ -89,14 +90,15 @@ function drawRound(at: number, { deployment, standbys, zones }: ClaimsSetup, ran
     ['healthy', 1],
     ['zone', zones.length > 1 ? 3 : 0],
     ['takeover', standbys > 0 ? 4 : 0],
+    ['removal', deployment === 'replicas' ? 0 : 2],
     ['rollout', deployment === 'static' ? 0 : 3],
     ['recovery', 2],
     ['clone', 2],
     ['address-reuse', standbys > 0 ? 1 : 0],
   ];
   const trial = random.pick(weights.flatMap(([kind, weight]) => Array<TrialKind>(weight).fill(kind)));
-  // A clone is only promised to be recognized while its cluster can be reached.
-  const count = trial === 'clone' ? 0 : random.pick([0, 1, 1, 1, 2, 3]);
+  // A clone is only promised to be recognized while its cluster can be reached. A removal brings its own failures.
+  const count = trial === 'clone' || trial === 'removal' ? 0 : random.pick([0, 1, 1, 1, 2, 3]);
   const hazards = Array.from({ length: count }, () => random.pick(random.chance(0.3) ? LINK_FAULTS : HAZARDS));
   return { at, seed: random.word(), hazards, trial };
 }

@@ -15,6 +15,7 @@ import { Site } from './site.js';
 import { testAddressReuse } from './trials/address-reuse.js';
 import { testClone } from './trials/clone.js';
 import { testRecovery } from './trials/recovery.js';
+import { testRemoval } from './trials/removal.js';
 import { testRollout } from './trials/rollout.js';
 import { testTakeover } from './trials/takeover.js';
 import { testHealthy, testTolerance, testZoneLoss } from './trials/tolerance.js';
@@ -24,6 +25,7 @@ const TRIALS: Readonly<Record<TrialKind, (site: Site) => Promise<void>>> = {
   healthy: testHealthy,
   zone: testZoneLoss,
   takeover: testTakeover,
+  removal: testRemoval,
   rollout: testRollout,
   recovery: testRecovery,
   clone: testClone,

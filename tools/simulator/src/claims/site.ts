@@ -22,6 +22,7 @@ export const CLAIMS = [
   'healthy',
   'zone-loss',
   'takeover',
+  'removal',
   'rollout-readiness',
   'restart-advice',
   'recover-advice',

@@ -14,6 +14,17 @@ const CLAIMS: readonly Omit<Mutant, 'runs'>[] = [
     ],
   },
   {
+    name: 'removal-by-old-answers',
+    mistake: 'a command on a voter counts another one that has just died',
+    edits: [
+      {
+        file: 'packages/cluster/src/ladder/member-commands.ts',
+        find: 'const fresh = await this.#freshCheck(type, id, check);',
+        replace: 'const fresh = check;',
+      },
+    ],
+  },
+  {
     name: 'small-standby-ready',
     mistake: 'a machine is fit whatever its memory and disk are',
     edits: [
