@@ -36,7 +36,7 @@ import { type SelfRepairOptions, StateIntegrity } from './integrity/state-integr
 import { waitingApply } from './integrity/waiting-apply.js';
 import { impliedVersion } from './records/implied-version.js';
 import type { TokenGrant } from './records/token-grant.js';
-import { type Finding, findingOf } from './store/finding.js';
+import { corruptionError, type Finding, findingOf } from './store/finding.js';
 import { closeStore, emptyStoreLog, nextTurn, reclaimSpace } from './store/store-calls.js';
 import type { LadderTable } from './tables/ladder-table.js';
 
@@ -51,6 +51,8 @@ interface ReplicatedStateEvents {
   token: [TokenGrant];
   /** A snapshot from a peer has replaced the state. */
   installed: [];
+  /** `isOutvoted` has become true. */
+  outvoted: [];
   /**
    * The background check of a large state has found that it is damaged on disk: open it again. Until then, reads of
    * damaged records fail, and all others are right. Never emitted with `selfRepair`.
@@ -122,6 +124,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   #flushingDeletions = false;
   #closed = false;
   #announcing = false;
+  #isOutvoted = false;
 
   static async open(deps: ReplicatedStateDeps): Promise<ReplicatedState> {
     // `onWork` may be called before there is a state; the work is then scheduled below.
@@ -204,6 +207,23 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   /** Index, term and configuration of the last applied entry. */
   get applied(): SnapshotMeta {
     return this.#applied;
+  }
+
+  /** The last applied index, with the revisions that it has led to. Null between two steps of a long change. */
+  get position(): { index: number; revision: number; compactRevision: number } | null {
+    if (this.#stepGate.isChanging) return null;
+    return { index: this.#applied.index, revision: this.mvcc.revision, compactRevision: this.mvcc.compactedRevision };
+  }
+
+  /** The host has found that a majority has other keys. The state applies entries, but gives no snapshot or export. */
+  get isOutvoted(): boolean {
+    return this.#isOutvoted;
+  }
+
+  setOutvoted(isOutvoted: boolean): void {
+    const begins = isOutvoted && !this.#isOutvoted;
+    this.#isOutvoted = isOutvoted;
+    if (begins) this.emit('outvoted');
   }
 
   /** The configuration as of the last applied entry. */
@@ -373,7 +393,11 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   async #openView<View>(open: (database: StateDatabase, meta: SnapshotMeta, repaired: AwaitRepair) => View) {
     const repaired: AwaitRepair = (key) => this.#integrity.repaired(key);
     if (this.#integrity.findings.corruption !== null) await this.#integrity.repaired();
-    return this.#exclusively(async () => open(this.#database, await this.#flushNow(), repaired));
+    return this.#exclusively(async () => {
+      const meta = await this.#flushNow();
+      if (this.#isOutvoted) throw corruptionError('the keys of this member differ from those of a majority');
+      return open(this.#database, meta, repaired);
+    });
   }
 
   /** Runs `work` while no flush or install runs. */

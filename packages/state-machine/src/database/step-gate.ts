@@ -17,6 +17,10 @@ export class StepGate {
   #stall: Error | null = null;
   #waiting: Waiter[] = [];
 
+  get isChanging(): boolean {
+    return this.#changing;
+  }
+
   /** The change in the form that raft-node applies. Until its last step, `look` waits. */
   during<Result>(change: LongChange<Result>): LongApply<Result> {
     this.#changing = true;
