@@ -341,6 +341,17 @@ tests:
           - { labels: 'ALERTS{alertname="UnderstudyCorruptionNotRepaired", alertstate="firing", severity="critical", job="understudy", instance="a"}', value: 1 }
       - { eval_time: 70m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
 
+  - name: members that differ are critical only if no repair ends it
+    interval: 1m
+    input_series:
+      - { series: 'understudy_state_differing_members{job="understudy", instance="a"}', values: 0 1x2 0 1x15 }
+    promql_expr_test:
+      - { eval_time: 12m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 16m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyMembersDiffer", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+
   - name: a backup is old only if no member knows of a recent one, and a lasting failure is a warning
     interval: 1m
     input_series:

@@ -288,6 +288,15 @@ groups:
           description: A member has corrupt data that it has not repaired.
           action: Run "ctl status", which says what the repair waits for.
 
+      - alert: UnderstudyMembersDiffer
+        expr: max by (job) (understudy_state_differing_members{job=~"understudy.*"}) > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "The members of {{ $labels.job }} have different keys."
+          description: Members have different keys, and none has repaired itself.
+          action: Run "ctl status", which names them and says whether a majority agrees.
+
       - alert: UnderstudyBackupOld
         expr: >-
           min by (job) (understudy_backup_age_seconds{job=~"understudy.*"})

@@ -56,6 +56,7 @@ const IN_THE_STATUS: Record<string, Parameters<typeof problemOf>[0] | { readonly
   FewDescriptorsLeft: 'few-descriptors',
   CorruptionFound: 'repairing',
   CorruptionNotRepaired: 'repair-blocked',
+  MembersDiffer: 'members-differ',
   BackupOld: 'backup-late',
   BackupFailing: 'backup-failing',
   BackupStopped: 'backup-unconfigured',

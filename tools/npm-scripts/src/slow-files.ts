@@ -34,6 +34,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/e2e/auth.test.ts',
   'apps/server/test/e2e/copied-directory.test.ts',
   'apps/server/test/e2e/corruption.test.ts',
+  'apps/server/test/e2e/members-differ.test.ts',
   'apps/server/test/e2e/descriptors.test.ts',
   'apps/server/test/e2e/disk-full.test.ts',
   'apps/server/test/e2e/failed-sync.test.ts',

@@ -10,6 +10,8 @@ const FAULT = '[fault](ladder.md#member-faults)';
 const MEANINGS: Record<Code, string> = {
   NOSPACE: 'The database is [out of space](../troubleshooting.md#out-of-space), and this alarm refuses writes.',
   CORRUPT: 'The [data of the members differs](recovery.md#members-differ), and this alarm refuses writes.',
+  'members-differ':
+    'The [keys of the members differ](recovery.md#members-differ). The text says whether a majority agrees.',
   'repair-blocked': 'A member has corrupt data. The text says what its repair waits for.',
   'other-cluster':
     "A member's flags name a machine of [another cluster](recovery.md#separate-clusters). On Kubernetes, the code also means that a pod does not belong to the [recorded cluster](../../deploy/helm/understudy/README.md#the-cluster-record), or that two clusters share one StatefulSet.",

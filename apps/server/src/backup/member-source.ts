@@ -12,6 +12,7 @@ type Change = Parameters<typeof commands.recordBackups.apply>[0];
 
 /** Empty if the state can be backed up. */
 export function whyNoBackups(member: Member): string {
+  if (member.isOutvoted) return 'the keys of this member differ from those of a majority';
   if (isRaisePending(member)) return 'backups wait until a leader has raised the restored revision';
   // Until then, the history has gaps, and the leases are placeholders.
   return isClosed(member) ? 'backups wait until the migration from etcd has finished' : '';

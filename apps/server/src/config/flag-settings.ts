@@ -30,6 +30,7 @@ export interface FlagSettings {
   readonly walEngine: 'segments' | 'level';
   readonly walParanoid: boolean;
   readonly scrubIntervalMs: number;
+  readonly hashCheckIntervalMs: number;
   readonly initialCorruptCheck: boolean;
   readonly clusterVersionDelayMs: number;
   readonly maxClusterVersion: number;
@@ -85,6 +86,7 @@ export type DefaultedOption =
   | 'walEngine'
   | 'walParanoid'
   | 'scrubIntervalMs'
+  | 'hashCheckIntervalMs'
   | 'initialCorruptCheck'
   | 'corruptCheckTimeMs'
   | 'compactHashCheckEnabled'

@@ -253,6 +253,11 @@ export interface ServerOptions {
    */
   readonly scrubIntervalMs?: number;
   /**
+   * How often this member compares its keys with those of the voters, and repairs itself if a majority has others;
+   * less often if that would take over 0.5% of a core; 0 for never. From 0 to 2073600000. Default: 60000.
+   */
+  readonly hashCheckIntervalMs?: number;
+  /**
    * Before serving, compare the hash of its keys with those of its peers, and refuse to start if they differ.
    * Default: false.
    */

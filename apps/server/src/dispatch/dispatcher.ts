@@ -28,8 +28,9 @@ import { fromState, isRefusal, isRefusedAsRemoved } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { isClosed } from '../member/migration-status.js';
 import { isRaisePending, untilRaised } from '../member/pending-raise.js';
-import { isDataMethod, MigrationGate } from '../migration/migration-gate.js';
+import { isDataMethod } from '../migration/migration-gate.js';
 import { countStream } from './counted-stream.js';
+import { DataStreams } from './data-streams.js';
 import { DeferredStream } from './deferred-stream.js';
 import { checkArrival, checkExecution, needsState } from './gates.js';
 import type { LeaderCalls } from './leader-calls.js';
@@ -58,7 +59,7 @@ export class Dispatcher implements RpcTarget {
   readonly #access: Access;
   readonly #leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp' | 'catchUpOnAccess'> | null;
   readonly #leaderRequired: LeaderRequired;
-  readonly #migration: MigrationGate;
+  readonly #dataStreams: DataStreams;
   readonly #denials: DenialLog;
   /** Null if no call is forwarded. */
   forwarder: CallForwarder | null;
@@ -77,7 +78,7 @@ export class Dispatcher implements RpcTarget {
     this.#leaderCalls = leaderCalls;
     this.#table = table;
     this.#leaderRequired = new LeaderRequired(member);
-    this.#migration = new MigrationGate(member);
+    this.#dataStreams = new DataStreams(member);
     this.#denials = new DenialLog(member.logger, 'a command was denied');
   }
 
@@ -144,9 +145,9 @@ export class Dispatcher implements RpcTarget {
     this.#denials.log(call, call.identity?.user ?? '', `${name} needs the role root`);
   }
 
-  /** A member may learn of a migration through the barrier of a read. Writes are checked when they are applied. */
+  /** During a read, a member may learn of a migration, or be outvoted. Writes are checked when they are applied. */
   #checkGateAgain(method: MethodDescriptor, request: object, call: Call, answer?: object): void {
-    if (!isClosed(this.#member) || !isReadOnlyCall(method, request)) return;
+    if (!(isClosed(this.#member) || this.#member.isOutvoted) || !isReadOnlyCall(method, request)) return;
     try {
       checkExecution(this.#member, method, request, call);
     } catch (error) {
@@ -172,7 +173,7 @@ export class Dispatcher implements RpcTarget {
     if (opener === undefined) throw unimplemented(method);
     return countStream(this.#member.metrics.rpcs, method, sink, (counted) => {
       const open = (guarded: StreamSink): StreamHandler =>
-        this.#migration.open(method, guarded, (gated) => this.#access.revocation.stream(gated, call, opener));
+        this.#dataStreams.open(method, guarded, (gated) => this.#access.revocation.stream(gated, call, opener));
       const start = (): StreamHandler =>
         call.requireLeader === true ? this.#leaderRequired.open(counted, open) : open(counted);
       const serve = (): StreamHandler => {

@@ -23,6 +23,10 @@ export function announceCorruption(member: Member, { damageAtStart, states }: Re
   const { corruption } = integrity.status();
   if (corruption !== null) found(corruption);
   integrity.on('corrupt', found);
+  member.state.on('outvoted', () => {
+    logger.error('a majority of the voters has other keys; this member stops serving until its state is replaced');
+    record('raised', 'has other keys than a majority of the voters, and stops serving');
+  });
   integrity.on('repaired', ({ records, tookMs }) => {
     logger.info({ records, ms: Math.round(tookMs) }, 'repaired the state on disk');
     record('cleared', `repaired its state; records fetched from peers: ${records}`);

@@ -5,6 +5,7 @@ import type { FeatureContext } from '../dispatch/feature.js';
 import { STATE_LOST } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { announceCorruption } from './announce.js';
+import { HashCheck } from './hash-check.js';
 import { integrityRegistry } from './integrity-metrics.js';
 import { serveRecords } from './record-transfer.js';
 import type { RepairDeps, RepairHost } from './repair-deps.js';
@@ -23,18 +24,24 @@ export function installIntegrity(context: FeatureContext & IntegrityContext): vo
   const { integrity } = member.state;
   const setAside = new SetAsideStates(host.states);
   const peers = new RepairPeers(member, calls, host);
-  serveRecords(calls, async (name) => (name === '' ? integrity : setAside.open(name)));
+  serveRecords(calls, async (name) => {
+    if (member.isOutvoted) throw RpcError.from(STATE_LOST);
+    return name === '' ? integrity : setAside.open(name);
+  });
   table.add(IntegrityService.methods.scrub, () => scrub(member));
   member.metrics.include(integrityRegistry(member, host));
   announceCorruption(member, host);
   integrity.repairFrom(() => peers.sources());
   tasks.add(new RepairSupervisor({ member, repair, host, peers, setAside }));
   tasks.add({ stop: () => setAside.close() });
+  if (member.config.hashCheckIntervalMs === 0) return;
+  const check = tasks.add(new HashCheck({ member, calls, repair, outvotedState: host.outvotedState }));
+  member.watchedProblems.push(() => check.problems());
 }
 
 /** Integrity.Scrub: verifies all records on request, and waits for their repair as long as it makes progress. */
 async function scrub(member: Member): Promise<ScrubResponse> {
-  if (member.isStateLost) throw RpcError.from(STATE_LOST);
+  if (member.isStateLost || member.isOutvoted) throw RpcError.from(STATE_LOST);
   const { integrity } = member.state;
   const before = integrity.status();
   await integrity.verify().catch((cause: unknown) => {

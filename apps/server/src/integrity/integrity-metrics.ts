@@ -8,8 +8,10 @@ export function integrityRegistry(member: Member, { damageAtStart, states }: Rep
   const { integrity } = member.state;
   const failedAtStart = Number(damageAtStart !== null || states.damaged.length > 0);
   const scraped = new Scraped();
-  scraped.gauge('understudy_state_corrupt', '1 while the state on disk has corruption that is not repaired.', () =>
-    Number(member.isCorrupt),
+  scraped.gauge(
+    'understudy_state_corrupt',
+    '1 while the state on disk has corruption that is not repaired, or is outvoted.',
+    () => Number(member.isCorrupt),
   );
   scraped.gauge(
     'understudy_state_set_aside',
@@ -35,6 +37,18 @@ export function integrityRegistry(member: Member, { damageAtStart, states }: Rep
     'understudy_state_verified_timestamp_seconds',
     'When the last complete pass of the scrubber ended; 0 if none has.',
     () => (integrity.status().verifiedAtMs ?? 0) / 1000,
+  );
+  const { repair } = member.findings;
+  scraped.counters(
+    'understudy_state_comparisons_total',
+    "Comparisons of this member's keys with those of the others, by result: equal, different or inconclusive.",
+    ['result'],
+    () => Object.entries(repair.comparisons).map(([result, count]) => [{ result }, count]),
+  );
+  scraped.gauge(
+    'understudy_state_differing_members',
+    'Members whose keys are known to differ from those of another member.',
+    () => repair.differing.size,
   );
   return scraped.registry;
 }

@@ -5,8 +5,10 @@
 import type { Corruption } from '@understudy/state-machine';
 
 export interface Situation {
-  /** `lost` if the member has no usable state. */
-  readonly corruption: Pick<Corruption, 'isWide' | 'lacksCopies' | 'missingBytes'> | 'lost';
+  /** `lost` if the member has no usable state; `outvoted` if a majority of the voters has other keys. */
+  readonly corruption: Pick<Corruption, 'isWide' | 'lacksCopies' | 'missingBytes'> | 'lost' | 'outvoted';
+  /** The majority that has outvoted this member includes the leader, and has just reported all entries that were compared. */
+  readonly hasMajority: boolean;
   /** How long copies have been missing although a healthy member answers. */
   readonly lackingMs: number;
   /** `healthy`: another member leads, and has just said so. `none` includes one that is corrupt or did not answer. */
@@ -32,6 +34,7 @@ export type Step =
   | { readonly kind: 'wait'; readonly obstacle: string }
   | { readonly kind: 'hand-over'; readonly to: number }
   | { readonly kind: 'take-snapshot' }
+  | { readonly kind: 'replace-outvoted' }
   | { readonly kind: 'reassemble' };
 
 /** A peer that lags or has just started gets this long to provide a copy. */
@@ -55,6 +58,12 @@ export function nextStep(situation: Situation): Step {
     const repairMs = LEADER_REPAIR_MS + situation.stateBytes / REPAIRED_BYTES_PER_MS;
     const isSnapshotNear = leader === 'healthy' || (situation.leaderCorruptMs ?? repairMs) < repairMs;
     return isSnapshotNear ? wait() : { kind: 'reassemble' };
+  }
+  if (corruption === 'outvoted') {
+    if (leader === 'self' && successor !== 0) return { kind: 'hand-over', to: successor };
+    if (missingBytes > 0) return waitForSpace(missingBytes);
+    if (leader === 'healthy' && situation.hasMajority) return { kind: 'replace-outvoted' };
+    return wait('it was outvoted, and needs a majority of the voters that agree, with the leader among them');
   }
   if (leader === 'self' && successor !== 0 && !situation.isFeedingPeer) return { kind: 'hand-over', to: successor };
   if (corruption.missingBytes > 0) return waitForSpace(corruption.missingBytes);

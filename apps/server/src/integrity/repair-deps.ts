@@ -6,7 +6,7 @@ import type { OpenMember } from '../member/open/open-member.js';
 import type { RepairPeers } from './repair-peers.js';
 import type { SetAsideStates } from './set-aside-states.js';
 
-export interface RepairHost extends Pick<OpenMember, 'log' | 'states' | 'peerIds' | 'damageAtStart'> {
+export interface RepairHost extends Pick<OpenMember, 'log' | 'states' | 'outvotedState' | 'peerIds' | 'damageAtStart'> {
   /** Closes the member, calls `whileClosed`, and opens it again. Does nothing if the member is stopping already. */
   reopen(whileClosed: () => Promise<void>): void;
 }

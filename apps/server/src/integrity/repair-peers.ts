@@ -38,10 +38,16 @@ export class RepairPeers {
     return Math.max(0, ...[...this.#reports.values()].map((report) => report?.usedBytes ?? 0));
   }
 
+  /** As of the last survey; 0 if the member gave no answer. */
+  appliedIndexOf(id: number): number {
+    return this.#reports.get(id)?.appliedIndex ?? 0;
+  }
+
   /** Asks all other members, and returns the healthy ones. Never rejects. */
   async survey(): Promise<number[]> {
     const ids = this.#host.peerIds();
-    this.#reports = new Map(await Promise.all(ids.map(async (id) => [id, await this.#ask(id)] as const)));
+    const ask = async (id: number) => [id, await askReport(this.#member, this.#calls, id)] as const;
+    this.#reports = new Map(await Promise.all(ids.map(ask)));
     return [...this.#reports].flatMap(([id, report]) => (report === null || report.integrity?.corrupt ? [] : id));
   }
 
@@ -57,18 +63,19 @@ export class RepairPeers {
       return states.map((setAside) => ({ name, ...remoteRecords(this.#calls, id, setAside) }));
     });
   }
+}
 
-  async #ask(id: number): Promise<MemberReport | null> {
-    try {
-      const { report } = await this.#calls.ask(
-        id,
-        ObserverService.methods.report,
-        ReportRequest.create(),
-        peerTimeoutMs(this.#member.config, REPORT_TIMEOUT_MS),
-      );
-      return report ?? null;
-    } catch {
-      return null;
-    }
+/** Null if the peer does not answer. */
+export async function askReport(
+  { config }: Member,
+  calls: Pick<LeaderCalls, 'ask'>,
+  id: number,
+): Promise<MemberReport | null> {
+  try {
+    const timeoutMs = peerTimeoutMs(config, REPORT_TIMEOUT_MS);
+    const { report } = await calls.ask(id, ObserverService.methods.report, ReportRequest.create(), timeoutMs);
+    return report ?? null;
+  } catch {
+    return null;
   }
 }

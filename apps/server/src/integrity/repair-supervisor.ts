@@ -9,6 +9,7 @@ import { discardSetAside } from './discard-set-aside.js';
 import { nextStep, type Situation, type Step } from './next-step.js';
 import { reassemble } from './reassembly.js';
 import type { RepairDeps } from './repair-deps.js';
+import { replaceOutvoted } from './replace-outvoted.js';
 
 const CHECK_INTERVAL_MS = 500;
 /** The number of election timeouts for an election after a start, and between two attempts to hand over. */
@@ -63,11 +64,15 @@ export class RepairSupervisor {
     const { node, state } = member;
     const freeBytes = (await host.states.disk.freeBytes?.(member.config.dataDir)) ?? Number.POSITIVE_INFINITY;
     const healthy = await peers.survey();
-    const corruption = member.isStateLost ? 'lost' : state.integrity.status().corruption;
+    const corruption = member.isStateLost
+      ? 'lost'
+      : member.isOutvoted
+        ? 'outvoted'
+        : state.integrity.status().corruption;
     if (corruption === null || this.#stopping.signal.aborted) return null;
     this.#deps.repair.hasHealthyPeer = healthy.length > 0;
     const nowMs = performance.now();
-    const isLacking = corruption !== 'lost' && corruption.lacksCopies && healthy.length > 0;
+    const isLacking = typeof corruption === 'object' && corruption.lacksCopies && healthy.length > 0;
     this.#lackingSinceMs = isLacking ? (this.#lackingSinceMs ?? nowMs) : null;
     // An election or a handover is no reason to give up on a snapshot, so the time without a leader counts too.
     const awaitsLeader =
@@ -76,14 +81,17 @@ export class RepairSupervisor {
         : !node.isLeader && !healthy.includes(node.leader);
     this.#leaderCorruptSinceMs = awaitsLeader ? (this.#leaderCorruptSinceMs ?? nowMs) : null;
     const status = node.status();
+    const { outvotedBy } = this.#deps.repair;
+    const agreeing = healthy.filter((id) => outvotedBy?.majority.includes(id) ?? true);
     const [successor] = status.peers
-      .filter(({ id, isLearner, recovering, fault }) => healthy.includes(id) && !isLearner && !recovering && !fault)
+      .filter(({ id, isLearner, recovering, fault }) => agreeing.includes(id) && !isLearner && !recovering && !fault)
       // A voter that needs a snapshot cannot get one from this member.
       .filter(({ match }) => match + 1 >= status.firstIndex)
       .sort((a, b) => b.match - a.match);
     const stateBytes = Math.max(state.mvcc.stats().bytes, peers.stateBytes);
     return {
       corruption,
+      hasMajority: this.#hasMajority(agreeing),
       stateBytes,
       lackingMs: nowMs - (this.#lackingSinceMs ?? nowMs),
       leader: node.isLeader ? 'self' : healthy.includes(node.leader) ? 'healthy' : 'none',
@@ -91,15 +99,27 @@ export class RepairSupervisor {
       successor: successor?.id ?? 0,
       isInstalling: status.installing,
       isFeedingPeer:
-        corruption !== 'lost' && !corruption.blocksApply && status.peers.some(({ snapshot }) => snapshot != null),
+        typeof corruption === 'object' &&
+        !corruption.blocksApply &&
+        status.peers.some(({ snapshot }) => snapshot != null),
       canFetch: peers.canFetch,
       missingBytes: Math.max(0, stateBytes - freeBytes),
     };
   }
 
+  #hasMajority(agreeing: readonly number[]): boolean {
+    const { member, peers, repair } = this.#deps;
+    if (repair.outvotedBy === null || !agreeing.includes(member.node.leader)) return false;
+    const { index, voters } = repair.outvotedBy;
+    const { confState } = member.state;
+    if (confState.votersOutgoing.length > 0 || confState.voters.join() !== voters.join()) return false;
+    return 2 * agreeing.filter((id) => peers.appliedIndexOf(id) >= index).length > voters.length;
+  }
+
   async #carryOut(step: Step): Promise<void> {
     const { member, host } = this.#deps;
     if (step.kind === 'wait') return this.#waitFor(step.obstacle);
+    if (step.kind === 'replace-outvoted') return replaceOutvoted(this.#deps, this.#stopping.signal);
     if (step.kind === 'take-snapshot') {
       member.logger.warn('the corrupt state is replaced with a snapshot from the leader; this member reopens');
       return host.reopen(() => host.states.markCurrentDamaged());

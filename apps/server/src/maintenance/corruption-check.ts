@@ -6,15 +6,13 @@
 
 import { formatId } from '@understudy/cluster/internal/tables';
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
-import { AlarmType, MaintenanceService } from '@understudy/protocol';
+import { AlarmType } from '@understudy/protocol';
 import type { Config } from '../config/config.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Member } from '../member/member.js';
 import { findMismatch, type MemberHash, unequalHash } from './compare-hashes.js';
-import { hashKv } from './hash-kv.js';
+import { askHash, hashKv, toMemberHash } from './hash-kv.js';
 
-/** Long, since a member may have much to hash. */
-const ANSWER_TIMEOUT_MS = 30_000;
 /** How long the initial check retries an unreachable peer. */
 const RETRY_TIMEOUT_MS = 5000;
 const RETRY_INTERVAL_MS = 100;
@@ -118,9 +116,7 @@ export class CorruptionCheck {
   /** Null if the peer does not answer, lags behind, or has compacted that revision. */
   async #ask(peer: number, { hashRevision }: MemberHash): Promise<MemberHash | null> {
     try {
-      const { hashKV } = MaintenanceService.methods;
-      const answer = await this.#peers.ask(peer, hashKV, { revision: hashRevision }, ANSWER_TIMEOUT_MS);
-      return toMemberHash(peer, answer);
+      return await askHash(this.#peers, peer, hashRevision);
     } catch (error) {
       this.#member.logger.debug({ err: error, peer: formatId(peer) }, 'a peer gave no hash');
       return null;
@@ -134,9 +130,4 @@ export class CorruptionCheck {
       await new Promise((resolve) => setTimeout(resolve, RETRY_INTERVAL_MS));
     }
   }
-}
-
-function toMemberHash(member: number, answer: Awaited<ReturnType<typeof hashKv>>): MemberHash {
-  const { hash, hashRevision, compactRevision, header } = answer;
-  return { member, hash, hashRevision, compactRevision, revision: header?.revision ?? 0 };
 }

@@ -11,6 +11,22 @@ export interface RepairStatus {
   /** What the repair waits for; empty if it makes progress, or if there is nothing to repair. */
   obstacle: string;
   hasHealthyPeer: boolean;
+  /** The CPU time of the last hash of this member's keys. */
+  hashMs: number | undefined;
+  /** The number of comparisons with other members, by their result. */
+  readonly comparisons: Record<'equal' | 'different' | 'inconclusive', number>;
+  /** The members that are known to differ from another, each with a text that says whether there is a majority. */
+  readonly differing: Map<number, string>;
+  /** Set if the last comparison has outvoted the state in use. */
+  outvotedBy: Majority | null;
+}
+
+interface Majority {
+  /** The comparison covered the entries up to this index. */
+  readonly index: number;
+  readonly voters: readonly number[];
+  /** Those of `voters` that agree with each other. */
+  readonly majority: readonly number[];
 }
 
 /** See `Attachment`. */
@@ -26,5 +42,7 @@ export interface Findings extends AttachmentFindings {
 }
 
 export function idleRepair(): RepairStatus {
-  return { setAside: [], obstacle: '', hasHealthyPeer: false };
+  const comparisons = { equal: 0, different: 0, inconclusive: 0 };
+  const compared = { hashMs: undefined, comparisons, differing: new Map(), outvotedBy: null };
+  return { setAside: [], obstacle: '', hasHealthyPeer: false, ...compared };
 }

@@ -155,9 +155,14 @@ export class Member implements LocalMember {
     return !isMember(this.state.confState, this.id) && !hasLeft(this.id, this.state) && !this.isStateLost;
   }
 
-  /** The state has corruption that is not repaired, or is lost. */
+  /** The keys of this member differ from those of a majority of the voters. */
+  get isOutvoted(): boolean {
+    return this.state.isOutvoted;
+  }
+
+  /** The state has corruption that is not repaired, is outvoted, or is lost. */
   get isCorrupt(): boolean {
-    return this.isStateLost || this.state.integrity.status().corruption !== null;
+    return this.isStateLost || this.isOutvoted || this.state.integrity.status().corruption !== null;
   }
 
   /** `revision` is that of the answer; by default the current one. */

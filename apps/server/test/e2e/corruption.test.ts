@@ -3,12 +3,10 @@
  * closed in order, so that no checksum has anything to say.
  */
 import { Client } from '@understudy/client';
-import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
-import { PutRequest } from '@understudy/protocol';
-import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
 import { jsonCall } from '../json-call.js';
+import { tamper } from './tamper.js';
 
 const EVERY = '--corrupt-check-time=200ms';
 
@@ -21,22 +19,13 @@ afterEach(async () => {
 });
 
 async function begin(...flags: string[]): Promise<{ odd: TestMember; others: TestMember[]; leader: TestMember }> {
-  cluster = await TestCluster.start({ flags });
+  // The member would otherwise repair itself, at a time that these tests do not control.
+  cluster = await TestCluster.start({ flags: [...flags, '--hash-check-interval=0'] });
   client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
   for (let i = 0; i < 10; i++) await client.put(`key/${i}`, String(i));
   const leader = await cluster.leader();
   const odd = cluster.members.find((member) => member !== leader) as TestMember;
   return { odd, others: cluster.members.filter((member) => member !== odd), leader };
-}
-
-/** One key more, at a revision that the others give to another key. */
-async function tamper({ dataDir }: TestMember): Promise<void> {
-  const directory = await StateDirectory.open(dataDirectoryOf(dataDir).state);
-  const state = await ReplicatedState.open({ directory, mvccOptions: {} });
-  const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-  state.mvcc.put(PutRequest.create({ key: bytes('tampered'), value: bytes('yes') }));
-  await new Promise<void>((resolve, reject) => state.flush((error) => (error === null ? resolve() : reject(error))));
-  await state.close();
 }
 
 async function alarms(): Promise<{ memberID: string; alarm: string }[]> {

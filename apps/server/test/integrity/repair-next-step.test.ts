@@ -3,6 +3,7 @@ import { nextStep, type Situation, type Step } from '../../src/integrity/next-st
 
 const FOLLOWER: Situation = {
   corruption: { isWide: false, lacksCopies: false, missingBytes: 0 },
+  hasMajority: false,
   lackingMs: 0,
   leader: 'healthy',
   leaderCorruptMs: null,
@@ -16,6 +17,7 @@ const FOLLOWER: Situation = {
 const WIDE = { corruption: { isWide: true, lacksCopies: false, missingBytes: 0 } };
 const LACKING = { corruption: { isWide: false, lacksCopies: true, missingBytes: 0 }, lackingMs: 5000 };
 const LOST = { corruption: 'lost' } as const;
+const OUTVOTED = { corruption: 'outvoted', hasMajority: true } as const;
 
 const CONTINUE: Step = { kind: 'wait', obstacle: '' };
 const blocked = (text: string): Step => ({ kind: 'wait', obstacle: expect.stringContaining(text) });
@@ -52,6 +54,19 @@ it.each<[string, Partial<Situation>, Step]>([
     blocked('1 MiB more'),
   ],
   ['without a state says that space is missing', { ...LOST, missingBytes: 3 * 2 ** 20 }, blocked('3 MiB more')],
+  ['that is outvoted replaces its state', OUTVOTED, { kind: 'replace-outvoted' }],
+  [
+    'that is outvoted keeps its state while the majority is away',
+    { ...OUTVOTED, hasMajority: false },
+    blocked('majority'),
+  ],
+  ['that is outvoted keeps its state without a leader', { ...OUTVOTED, leader: 'none' }, blocked('majority')],
+  ['that is outvoted keeps its state without space', { ...OUTVOTED, missingBytes: 1 }, blocked('1 MiB more')],
+  [
+    'that is outvoted does not finish the snapshot that it sends',
+    { ...OUTVOTED, leader: 'self', successor: 2, isFeedingPeer: true },
+    { kind: 'hand-over', to: 2 },
+  ],
 ])('a corrupt member %s', (_, facts, step) => {
   expect(nextStep({ ...FOLLOWER, ...facts })).toEqual(step);
 });

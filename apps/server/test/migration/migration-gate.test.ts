@@ -3,10 +3,10 @@ import { etcdErrors, KVService, RpcError, WatchService } from '@understudy/proto
 import { ServiceTableBuilder, type StreamHandler, type StreamSink } from '@understudy/rpc-server';
 import { expect, it, vi } from 'vitest';
 import { Access } from '../../src/auth/access.js';
+import { DataStreams } from '../../src/dispatch/data-streams.js';
 import { Dispatcher } from '../../src/dispatch/dispatcher.js';
 import type { Member } from '../../src/member/member.js';
 import { CLOSED_FOR_MIGRATION, isClosed } from '../../src/member/migration-status.js';
-import { MigrationGate } from '../../src/migration/migration-gate.js';
 import { RpcCounts } from '../../src/telemetry/rpc-counts.js';
 
 const { range } = KVService.methods;
@@ -49,9 +49,19 @@ it('a stream sends nothing of a copy that is not announced yet', async () => {
   const member = lateMember();
   const sink = { send: vi.fn(), end: vi.fn() };
   const opener = vi.fn((_gated: StreamSink) => ({ onClose: () => undefined }) as unknown as StreamHandler);
-  new MigrationGate(member).open(WatchService.methods.watch, sink, opener);
+  new DataStreams(member).open(WatchService.methods.watch, sink, opener);
   member.state.ladder.migration.isClosed = true;
   opener.mock.calls[0]?.[0].send({});
   await Promise.resolve();
   expect([sink.send.mock.calls, sink.end.mock.calls]).toMatchObject([[], [[CLOSED]]]);
+});
+
+it('an idle stream ends when its member is outvoted', () => {
+  const member = lateMember();
+  const sink = { send: vi.fn(), end: vi.fn() };
+  const handler = { onClose: vi.fn() };
+  new DataStreams(member).open(WatchService.methods.watch, sink, () => handler as unknown as StreamHandler);
+  Object.assign(member.state, { isOutvoted: true }).emit('outvoted');
+  expect(sink.end.mock.calls).toMatchObject([[{ text: expect.stringContaining('awaits repair'), retryable: true }]]);
+  expect(handler.onClose).toHaveBeenCalledOnce();
 });

@@ -25,3 +25,4 @@ export type { Find, StandbyMachine } from '../standby/contracts.js';
 export type { ConnectToMember } from '../standby/registration-link.js';
 export { linkToLeader } from '../standby/registration-link.js';
 export { StandbyLoop } from '../standby/standby-loop.js';
+export { Comparison } from '../state/comparison.js';

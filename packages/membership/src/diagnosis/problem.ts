@@ -70,6 +70,11 @@ const KINDS = {
     'has other data than the rest, so writes are refused',
     'Replace this member, then run "ctl alarm disarm".',
   ],
+  'members-differ': [
+    'critical',
+    'has other keys than another member',
+    'Start any voter that is down, and finish any upgrade: a member repairs itself once a majority outvotes it. Otherwise compare them with "ctl endpoint hashkv --cluster", remove the wrong one, and add it again with an empty data directory.',
+  ],
   repairing: ['warning', 'is repairing corrupt data', 'If this happens again, replace its disk.'],
   'repair-blocked': [
     'critical',

@@ -234,6 +234,7 @@ export {
   BackupReportRequest,
   BackupReportResponse,
   IntegrityReport,
+  StatePosition,
   RescueRequest,
   ScrubRequest,
   ScrubResponse,

@@ -11445,7 +11445,7 @@ export const BackupReportResponse: MessageType<BackupReportResponse> = {
 };
 
 export interface IntegrityReport {
-  /** it knows of corruption that is not repaired, or has no usable state */
+  /** it knows of corruption that is not repaired, is outvoted, or has no usable state */
   corrupt: boolean;
   /** since 1970, by its clock: the end of the last complete pass; 0: never */
   verifiedMs: number;
@@ -11453,6 +11453,10 @@ export interface IntegrityReport {
   passPercent?: number | undefined;
   /** the names of the damaged states that it keeps */
   setAside: string[];
+  /** absent during a long change */
+  position: StatePosition | undefined;
+  /** the CPU time of the last hash of its keys; absent before the first */
+  hashMs?: number | undefined;
 }
 
 export function sizeIntegrityReport(m: IntegrityReport): number {
@@ -11461,6 +11465,8 @@ export function sizeIntegrityReport(m: IntegrityReport): number {
   if (m.verifiedMs !== 0) n += 1 + sizeOfUint64(m.verifiedMs);
   if (m.passPercent !== undefined) n += 1 + sizeOfUint32(m.passPercent);
   for (const item of m.setAside) n += 1 + sizeOfString(item);
+  if (m.position !== undefined) n += 1 + sizeOfLength(sizeStatePosition(m.position));
+  if (m.hashMs !== undefined) n += 1 + sizeOfUint32(m.hashMs);
   return n;
 }
 
@@ -11481,6 +11487,15 @@ export function writeIntegrityReport(m: IntegrityReport, w: WireWriter): void {
     w.byte(34);
     w.string(item);
   }
+  if (m.position !== undefined) {
+    w.byte(42);
+    w.varint32(sizeStatePosition(m.position));
+    writeStatePosition(m.position, w);
+  }
+  if (m.hashMs !== undefined) {
+    w.byte(48);
+    w.uint32(m.hashMs);
+  }
 }
 
 export function readIntegrityReport(r: WireReader, end: number): IntegrityReport {
@@ -11488,6 +11503,8 @@ export function readIntegrityReport(r: WireReader, end: number): IntegrityReport
   let verifiedMs: number = 0;
   let passPercent: number | undefined = undefined;
   const setAside: string[] = [];
+  let position: StatePosition | undefined = undefined;
+  let hashMs: number | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -11504,12 +11521,18 @@ export function readIntegrityReport(r: WireReader, end: number): IntegrityReport
       case 34:
         setAside.push(r.string(end));
         break;
+      case 42:
+        position = readStatePosition(r, r.nested(end));
+        break;
+      case 48:
+        hashMs = r.uint32(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.IntegrityReport', IntegrityReport.fields);
     }
   }
 
-  return { corrupt, verifiedMs, passPercent, setAside };
+  return { corrupt, verifiedMs, passPercent, setAside, position, hashMs };
 }
 
 export const IntegrityReport: MessageType<IntegrityReport> = {
@@ -11521,6 +11544,10 @@ export const IntegrityReport: MessageType<IntegrityReport> = {
       oneof: '_pass_percent',
     }),
     /* @__PURE__ */ describeField(4, 'set_aside', 'setAside', 'setAside', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'position', 'position', 'position', 'message', {
+      messageType: () => StatePosition,
+    }),
+    /* @__PURE__ */ describeField(6, 'hash_ms', 'hashMs', 'hashMs', 'uint32', { oneof: '_hash_ms' }),
   ],
   create(init?: Partial<IntegrityReport>): IntegrityReport {
     return {
@@ -11528,6 +11555,8 @@ export const IntegrityReport: MessageType<IntegrityReport> = {
       verifiedMs: init?.verifiedMs ?? 0,
       passPercent: init?.passPercent,
       setAside: init?.setAside ?? [],
+      position: init?.position,
+      hashMs: init?.hashMs,
     };
   },
   sizeOf: sizeIntegrityReport,
@@ -11544,6 +11573,90 @@ export const IntegrityReport: MessageType<IntegrityReport> = {
   decode(bytes: Uint8Array): IntegrityReport {
     const r = new WireReader(bytes);
     return readIntegrityReport(r, r.end);
+  },
+};
+
+/** A state at one moment. */
+export interface StatePosition {
+  /** of the last applied entry */
+  index: number;
+  revision: number;
+  /** -1 before the first compaction */
+  compactRevision: number;
+}
+
+export function sizeStatePosition(m: StatePosition): number {
+  let n = 0;
+  if (m.index !== 0) n += 1 + sizeOfUint64(m.index);
+  if (m.revision !== 0) n += 1 + sizeOfInt64(m.revision);
+  if (m.compactRevision !== 0) n += 1 + sizeOfInt64(m.compactRevision);
+  return n;
+}
+
+export function writeStatePosition(m: StatePosition, w: WireWriter): void {
+  if (m.index !== 0) {
+    w.byte(8);
+    w.uint64(m.index);
+  }
+  if (m.revision !== 0) {
+    w.byte(16);
+    w.int64(m.revision);
+  }
+  if (m.compactRevision !== 0) {
+    w.byte(24);
+    w.int64(m.compactRevision);
+  }
+}
+
+export function readStatePosition(r: WireReader, end: number): StatePosition {
+  let index: number = 0;
+  let revision: number = 0;
+  let compactRevision: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        index = r.uint64(end);
+        break;
+      case 16:
+        revision = r.int64(end);
+        break;
+      case 24:
+        compactRevision = r.int64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StatePosition', StatePosition.fields);
+    }
+  }
+
+  return { index, revision, compactRevision };
+}
+
+export const StatePosition: MessageType<StatePosition> = {
+  typeName: 'understudy.v1.StatePosition',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'index', 'index', 'index', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'revision', 'revision', 'revision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
+  ],
+  create(init?: Partial<StatePosition>): StatePosition {
+    return { index: init?.index ?? 0, revision: init?.revision ?? 0, compactRevision: init?.compactRevision ?? 0 };
+  },
+  sizeOf: sizeStatePosition,
+  encode(m: StatePosition): Uint8Array {
+    const w = beginMessage(sizeStatePosition(m));
+    writeStatePosition(m, w);
+    return w.take();
+  },
+  write: writeStatePosition,
+  encodeInto(m: StatePosition, w: WireWriter): void {
+    w.reserve(sizeStatePosition(m));
+    writeStatePosition(m, w);
+  },
+  decode(bytes: Uint8Array): StatePosition {
+    const r = new WireReader(bytes);
+    return readStatePosition(r, r.end);
   },
 };
 

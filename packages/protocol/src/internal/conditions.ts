@@ -76,7 +76,7 @@ export const CONDITIONS = {
     probes: ['reader'],
   },
   'state-lost': {
-    meaning: "the member's whole state is being replaced",
+    meaning: "the member's whole state is being replaced, since it is damaged or differs from that of a majority",
     gate: 'execution',
     blocks: 'calls that need the state',
     check: 'data_corruption',

@@ -13,7 +13,7 @@ const HINT = '"ctl status --all" also shows resources, timings and clients.';
 
 const SLOWNESS = ['slow', 'disk-slow', 'disk-stalled', 'not-acknowledging', 'flapping'];
 const SPACE = ['NOSPACE', 'quota-nearly-full', 'memory-nearly-full', 'disk-full', 'low-memory'];
-const DAMAGE = ['CORRUPT', 'repairing', 'repair-blocked'];
+const DAMAGE = ['CORRUPT', 'members-differ', 'repairing', 'repair-blocked'];
 
 /** The problems and conditions that each section of measurements may explain. */
 const EXPLAINS: Readonly<Record<string, readonly string[]>> = {

@@ -122,6 +122,15 @@ export const STORAGE_FLAGS: FlagGroup = {
       help: 'how often this member verifies all records on its disk, and repairs corrupt ones from its peers; 0 for never',
     },
     {
+      name: 'hash-check-interval',
+      own: true,
+      kind: 'interval',
+      value: 'duration',
+      range: [0, INTERVAL_RANGE_MS[1]],
+      default: 60_000,
+      help: 'how often this member compares its keys with those of the voters, and repairs itself if a majority has others; less often if that would take over 0.5% of a core; 0 for never',
+    },
+    {
       name: 'initial-corrupt-check',
       kind: 'boolean',
       value: 'bool',

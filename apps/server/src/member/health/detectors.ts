@@ -16,7 +16,7 @@ export const ROOT = 'root';
 export const DETECTORS = {
   'no-data': (member) => (member.lacksData ? 'NO DATA YET' : null),
   'not-reader': (member) => (member.isReader ? null : 'NOT A READER'),
-  'state-lost': (member) => (member.isStateLost ? corruptionText(member) : null),
+  'state-lost': (member) => (member.isStateLost || member.isOutvoted ? corruptionText(member) : null),
   'state-corrupt': (member) => (isImpaired(member) ? corruptionText(member) : null),
   'no-leader': ({ node }) => (node.leader === 0 ? 'RAFT NO LEADER' : null),
   learner: (member) => (refusesClients(member) ? 'LEARNER' : null),

@@ -49,7 +49,8 @@ export function ownProblems(member: Member): Problem[] {
   if (attached) problems.push(problemOf(attached.code, self, attached.detail));
   if (member.isCorrupt) {
     const { obstacle } = repair;
-    const detail = member.state.integrity.status().corruption?.detail ?? 'its whole state is being replaced';
+    const whole = member.isOutvoted ? 'a majority of the voters has other keys' : 'its whole state is being replaced';
+    const detail = member.state.integrity.status().corruption?.detail ?? whole;
     problems.push(obstacle === '' ? problemOf('repairing', self, detail) : problemOf('repair-blocked', self, obstacle));
   }
   return [...problems, ...member.watchedProblems.flatMap((current) => current())];

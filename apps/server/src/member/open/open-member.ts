@@ -28,6 +28,7 @@ import type { Logger } from '../../telemetry/logger.js';
 import { PeerTimings } from '../../telemetry/peer-timings.js';
 import { versionReport } from '../../version.js';
 import { clusterVersion } from '../api-version.js';
+import { OutvotedState } from '../outvoted-state.js';
 import { forceByFlag } from './force-by-flag.js';
 import { logBounds } from './log-bounds.js';
 import { checkRestoredAlone } from './restored-alone.js';
@@ -47,6 +48,7 @@ export interface OpenMember extends ClusterMember<ReplicatedState, MemberNode> {
   /** The location of other files of the member. */
   readonly files: { readonly disk: Disk; readonly folder: string };
   readonly states: StateDirectory;
+  readonly outvotedState: OutvotedState;
   /** Why this start could not use the state on disk; null if it could. */
   readonly damageAtStart: string | null;
 }
@@ -94,6 +96,7 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
   const peerTimings = new PeerTimings();
   const ballast = new Ballast(dataDir, config.ballastBytes, logger, disk);
   let states: StateDirectory;
+  let outvotedState: OutvotedState;
   let damageAtStart: string | null = null;
   return {
     logOptions: logOptions(config),
@@ -111,6 +114,8 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
       const state = await openState(place, config, opened);
       try {
         checkRestoredAlone({ ...opened, state }, config, logger);
+        outvotedState = new OutvotedState(disk, directory, opened.log.identity.clusterId);
+        state.setOutvoted(config.hashCheckIntervalMs > 0 && (await outvotedState.isMarked('in-use')));
         return state;
       } catch (error) {
         await state.close();
@@ -134,6 +139,7 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
         ballast,
         files,
         states,
+        outvotedState,
         damageAtStart,
       };
       return serve({ ...start, member });

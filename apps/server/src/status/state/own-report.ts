@@ -84,10 +84,13 @@ export class OwnReport {
 
 function integrityOf({ state, findings, isCorrupt }: Member): IntegrityReport {
   const { verifiedAtMs, passProgress } = state.integrity.status();
+  const { hashMs } = findings.repair;
   return {
     corrupt: isCorrupt,
     verifiedMs: Math.floor(verifiedAtMs ?? 0),
     passPercent: passProgress === null ? undefined : Math.floor(100 * passProgress),
     setAside: [...findings.repair.setAside],
+    position: state.position ?? undefined,
+    hashMs: hashMs === undefined ? undefined : Math.ceil(hashMs),
   };
 }
