@@ -16,6 +16,7 @@ import { simulatorOf } from '../runs/steps.js';
 import { Violation } from '../violation.js';
 import { Clients, KEYS } from './clients.js';
 import { Corrupter } from './corrupter.js';
+import { diverge } from './divergence.js';
 import { type CorruptionFault, type CorruptionPlan, corruptionPlanOf, FAULTS_MS } from './plan.js';
 import { isVersion, StateOnDisk } from './state-on-disk.js';
 
@@ -199,4 +200,5 @@ export const simulator = simulatorOf(corruptionPlanOf, Site, [
   (site) => site.converge(),
   ({ fleet, writes }) => writes.expectReadable(fleet.machines),
   ({ fleet }) => expectTolerance(fleet, new DirectClient(fleet), fleet.machines),
+  diverge,
 ]);

@@ -40,6 +40,7 @@ export function configAt(name: string, host: string, flags: readonly string[]): 
     '--listen-client-urls=http://0.0.0.0:2379',
     `--data-dir=${DATA_DIR}`,
     '--ballast-bytes=0',
+    '--hash-check-interval=10s',
   ];
   const parsed = parseCommandLine([...own, ...flags], {}, '0');
   if (parsed.kind !== 'run') throw new Error('the flags start nothing');

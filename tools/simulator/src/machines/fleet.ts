@@ -78,6 +78,8 @@ export interface FleetEvents {
 export class Fleet extends BaseFleet<Machine, FleetEvents> {
   /** How many replicas are wanted; null while that is unknown. */
   replicas: number | null = null;
+  /** The machine whose keys the run has changed. While there is none, any difference is a false alarm. */
+  differing: Machine | null = null;
   private readonly options: FleetOptions;
   private readonly byUrl = new Map<string, Machine>();
   private readonly configs = new Map<boolean, Config>();

@@ -16,6 +16,7 @@ import {
 } from '@understudy/server';
 import type { OpenMember, OpenServices, PeerMode, StandbyMode } from '@understudy/server/internal';
 import type { MemoryFiles } from '@understudy/store/testing';
+import { Violation } from '../violation.js';
 import { BaseMachine, RESTART_MS } from './base-machine.js';
 import type { Fleet } from './fleet.js';
 import { environmentOf } from './virtual-environment.js';
@@ -213,6 +214,14 @@ export class Machine extends BaseMachine<RunningServer> {
     this.happens(() => this.crash(refuses ? RETRY_MS : RESTART_MS));
   }
 
+  /** Even one comparison that finds a difference counts, although a member acts only on two. */
+  private checkAlarms({ findings, isOutvoted }: Peer['member']): void {
+    const { differing } = this.fleet;
+    if (differing === null ? findings.repair.comparisons.different === 0 : differing === this || !isOutvoted) return;
+    const text = `${this.name} finds a difference that no fault explains, at ${this.fleet.clock.now} ms`;
+    this.fleet.violated(new Violation('no-false-alarm', text));
+  }
+
   private begins(mode: PeerMode | StandbyMode): void {
     this.memberId = mode.memberId;
     this.refusal = null;
@@ -230,6 +239,7 @@ export class Machine extends BaseMachine<RunningServer> {
     this.peerSinceMs = this.fleet.clock.now;
     this.awaySinceMs = null;
     this.fleet.emit('peer', this.peer);
+    member.node.on('tick', () => this.checkAlarms(served));
     member.node.on('leader-change', (change) => this.fleet.emit('leader', change));
     member.node.on('conf-change', ({ confState }) => this.fleet.emit('configuration', this, confState));
     void mode.ended.then(({ kind }) => {

@@ -75,6 +75,33 @@ const CORRUPTION: readonly Omit<Mutant, 'runs'>[] = [
       },
     ],
   },
+  {
+    name: 'lag-is-difference',
+    mistake: 'a member that has applied fewer entries counts as one that differs',
+    edits: [
+      {
+        file: 'apps/server/src/integrity/verdicts.ts',
+        find: 'from.index <= to.index && (from.revision',
+        replace: '(from.revision',
+      },
+    ],
+  },
+  {
+    name: 'outvoted-serves',
+    mistake: 'a member that is outvoted goes on serving its own data',
+    edits: [{ file: 'apps/server/src/member/health/detectors.ts', find: ' || member.isOutvoted', replace: '' }],
+  },
+  {
+    name: 'outvoted-keeps-log',
+    mistake: 'a member that is outvoted replaces its state, and keeps the entry that made it differ',
+    edits: [
+      {
+        file: 'apps/server/src/integrity/replace-outvoted.ts',
+        find: 'await promisify(log.compact).call(log, verdict.index);',
+        replace: '',
+      },
+    ],
+  },
 ];
 
 export const CORRUPTION_MUTANTS: readonly Mutant[] = CORRUPTION.map((mutant) => ({ ...mutant, runs: 'corruption' }));
