@@ -3,6 +3,7 @@ export { toRpcError } from './calls/errors.js';
 export { closeLists } from './calls/message-lists.js';
 export {
   type Call,
+  type CallerCertificate,
   type RpcTarget,
   type ServiceTable,
   ServiceTableBuilder,
@@ -41,6 +42,7 @@ export { type ForwardedSocket, forwardUpgrade } from './proxy/forward-socket.js'
 export type { ForwardOptions } from './proxy/member-socket.js';
 export { RedirectTargets } from './proxy/redirect-targets.js';
 export { connectVerified } from './proxy/verified-dial.js';
+export { CertificateRelay, type CertificateRelayDeps, CHAIN_HEADER } from './tls/certificate-relay.js';
 export type { TlsFiles } from './tls/load-tls-files.js';
 export { PortError } from './tls/port-error.js';
 export { type DialTls, TlsCertificates } from './tls/tls-certificates.js';

@@ -3,7 +3,7 @@
  * is made when the command is applied. While authentication is off, there are no checks and tokens are ignored.
  */
 import type { Caller } from '@understudy/mvcc';
-import { etcdErrors, type MethodDescriptor, RpcError } from '@understudy/protocol';
+import { etcdErrors, type MethodDescriptor, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
 import { authorize } from '@understudy/state-machine';
 import { errorForReason } from '../member/errors.js';
@@ -78,6 +78,11 @@ export class Access {
     this.revocation.admitted(call);
   }
 
+  /** For a stream that any caller may open. A client ends a watch that is refused, but opens a failed stream elsewhere. */
+  checkOpening(call: Call): void {
+    if (this.#auth.enabled && (call.token ?? '') === '') refuseUnacceptedLogin(call);
+  }
+
   /** Resolves once this member knows the users and roles that were acknowledged before the call. */
   catchUp({ timeoutMs = NEWS_WAIT_MS }: Pick<Call, 'timeoutMs'>): Promise<void> {
     return this.#member.readBarrier({ raw: null, timeoutMs: Math.min(timeoutMs, NEWS_WAIT_MS) });
@@ -91,6 +96,7 @@ export class Access {
   /** Null if the call has no credentials. Throws `invalid auth token`. */
   #identify(call: Call): Caller | null {
     if (call.token === undefined || call.token === '') {
+      refuseUnacceptedLogin(call);
       return call.commonName === undefined ? null : this.#provenNow(call.commonName);
     }
     const token = call.token.replace(/^Bearer /i, '');
@@ -113,4 +119,10 @@ export class Access {
   #provenNow(user: string): Caller {
     return { user, revision: this.#auth.revision, lasting: true };
   }
+}
+
+/** The code makes the client try another endpoint, where it can show its certificate itself. */
+function refuseUnacceptedLogin({ loginRefusal }: Call): void {
+  if (loginRefusal === undefined) return;
+  throw new RpcError(StatusCode.UNAVAILABLE, loginRefusal, { retryable: true, outcome: 'not-applied' });
 }

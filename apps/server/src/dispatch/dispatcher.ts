@@ -50,7 +50,7 @@ export interface CallForwarder {
   /** Resolves when this member has applied its own removal, or has waited for a while. Never rejects. */
   untilRemoved?(): Promise<void>;
   /** A voter for one call; null if none can be reached, and this member is to serve the call itself. Never rejects. */
-  connect(): Promise<RpcTarget | null>;
+  connect(call: Call): Promise<RpcTarget | null>;
 }
 
 export class Dispatcher implements RpcTarget {
@@ -97,7 +97,7 @@ export class Dispatcher implements RpcTarget {
     try {
       const handler = this.#table.unary.get(method);
       if (handler === undefined) throw unimplemented(method);
-      const voter = via === null ? null : await via.connect();
+      const voter = via === null ? null : await via.connect(call);
       if (voter !== null) {
         const forwarded = await voter.unary(method, request, call);
         rpcs.unary(method, StatusCode.OK, beganMs);
@@ -183,7 +183,7 @@ export class Dispatcher implements RpcTarget {
         return new DeferredStream(counted, untilRaised(this.#member, call.timeoutMs).then(admit));
       };
       if (this.forwarder?.takes(method, {}, call) !== true) return serve();
-      const opened = this.forwarder.connect().then((voter) => voter?.stream(method, counted, call) ?? serve());
+      const opened = this.forwarder.connect(call).then((voter) => voter?.stream(method, counted, call) ?? serve());
       return new DeferredStream(counted, opened);
     });
   }
@@ -225,6 +225,7 @@ export class Dispatcher implements RpcTarget {
       return new DeferredStream(sink, opened);
     }
     checkExecution(this.#member, method, {}, call);
+    if (method.permission === 'watch') this.#access.checkOpening(call);
     if (OPEN_TO_ALL.has(method.permission) || CHECK_THEIR_CALLER.has(method.path)) return start();
     const admitted =
       this.#leaderCalls?.has(method) === true ? this.#leaderCalls.catchUpOnAccess(call) : Promise.resolve();

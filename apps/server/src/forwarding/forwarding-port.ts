@@ -10,14 +10,17 @@ import type { Dial } from '@understudy/cluster/internal/peers';
 import type { ClusterReport } from '@understudy/cluster/internal/tables';
 import {
   answerProbe,
+  CertificateRelay,
   type ClientBackend,
   ClientPort,
   type DescriptorReserve,
   forwardingBackend,
   type HttpRoutes,
   type ProbeSource,
+  type TlsCertificates,
 } from '@understudy/rpc-server';
 import { withTimeout } from '@understudy/waiting';
+import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
@@ -27,6 +30,7 @@ import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { AnonymousDial } from './anonymous-dial.js';
 import { clientTargets } from './client-target.js';
+import { OlderMembers } from './older-members.js';
 import { portOptions } from './port-options.js';
 import { TargetVerifier } from './target-verifier.js';
 import { TrustedCallers } from './trusted-callers.js';
@@ -67,6 +71,8 @@ export class ForwardingPort extends ClientPort {
   readonly #reserve: DescriptorReserve;
   #livenessMs = LIVENESS_TIMEOUT_MS;
   readonly #unreachable = new UnreachableMembers();
+  readonly #older = new OlderMembers();
+  #relay: CertificateRelay | undefined;
   #forwarder: ClientBackend | null = null;
   #source: ClusterSource | null = null;
   /** The standby that this machine is, or was last. */
@@ -88,7 +94,30 @@ export class ForwardingPort extends ClientPort {
     this.#logger = logger;
     this.#network = network;
     this.#reserve = reserve;
-    this.verify = new TargetVerifier({ logger, peerDial, cluster: () => this.cluster }).verify;
+    const verifier = new TargetVerifier({ logger, peerDial, cluster: () => this.cluster });
+    this.verify = async (target, identity) => {
+      if (!(await verifier.verify(target, identity))) return false;
+      if (this.certificates?.files.clientCertAuth) await this.#older.note(target, identity, this.dial);
+      return true;
+    };
+  }
+
+  /** Forwards logins by certificate, and accepts them. Undefined without TLS, and before `forwardLogins`. */
+  get relay(): CertificateRelay | undefined {
+    return this.#relay;
+  }
+
+  /** A peer certificate is no proof, since its CA may also sign the certificates of clients. */
+  forwardLogins(config: Config, peerCertificates: TlsCertificates | null): void {
+    const { certificates } = this;
+    if (certificates === null) return;
+    const secrets = secretsIn(config.clusterSecret);
+    this.#relay = new CertificateRelay({
+      certificates,
+      keys: () => [...secrets, peerCertificates?.issuerKey ?? []].flat(),
+      keyAdvice: `give all machines the same ${peerCertificates?.issuerKey ? 'cluster folder' : '--cluster-secret-file'}`,
+      refusalAt: this.#older.refusalAt,
+    });
   }
 
   /** The options for dialling the client ports of other machines. */
@@ -146,6 +175,7 @@ export class ForwardingPort extends ClientPort {
         reserve: this.#reserve,
         ...verifiedBy(this.verify, this.dial),
         tls: (anonymous ?? this.dial).tls,
+        relay: this.#relay,
         routes: this.routes,
         targets: () => this.#parse(...this.targets()),
         servesDirectly: () => this.#member !== null && this.#source?.votes === true,

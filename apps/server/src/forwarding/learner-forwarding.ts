@@ -121,10 +121,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     if (call.forwardedBy !== undefined || isNodeLocal(method) || OF_THIS_MEMBER.has(method.path)) return false;
     if (!this.#hasOwnState) return true;
     if (method.path === IntegrityService.methods.rescue.path) return false;
-    if (method.path === KVService.methods.range.path && (request as RangeRequest).serializable) return false;
-    // A certificate cannot be forwarded. Such a caller is served here, as by a follower.
-    const isKnownByCertificate = call.commonName !== undefined && (call.token ?? '') === '';
-    return !(isKnownByCertificate && this.#member.state.mvcc.auth.enabled);
+    return !(method.path === KVService.methods.range.path && (request as RangeRequest).serializable);
   }
 
   async untilRemoved(): Promise<void> {
@@ -133,15 +130,16 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     while (!hasLeft(id, state) && performance.now() < untilMs) await setTimeout(REMOVAL_POLL_MS);
   }
 
-  async connect(): Promise<RpcTarget | null> {
+  async connect({ certificate, token = '' }: Call): Promise<RpcTarget | null> {
+    const caller = token === '' ? certificate : undefined;
     await this.#asking;
     const tried = new Set<string>();
     // The leader may change during a dial.
     for (let url = this.#next(tried); url !== undefined; url = this.#next(tried)) {
-      const connection = this.#connectionTo(url);
-      if (await connection.ready()) return connection;
+      const connection = this.#connectionTo(url, caller);
+      if (!(await connection.ready())) this.#failedAtMs.set(url, performance.now());
+      else if (caller === undefined || caller.refusalAt(new URL(url)) === null) return connection;
       tried.add(url);
-      this.#failedAtMs.set(url, performance.now());
     }
     return null;
   }
@@ -151,7 +149,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     if (!this.forwards || this.#hasOwnState) return false;
     const call = { raw: null, timeoutMs: this.#member.config.electionTimeoutMs };
     // The health of this service is the voter's readiness, which a full store does not affect.
-    const asked = this.connect().then(
+    const asked = this.connect(call).then(
       (voter) => voter?.unary(HealthService.methods.check, { service: MaintenanceService.typeName }, call) ?? {},
     );
     const answer: Partial<HealthCheckResponse> = await withinDeadline(asked, call).catch(() => ({}));
@@ -190,9 +188,10 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     return this.forwards ? this.#port.targets().find((url) => !tried.has(url) && isDue(url)) : undefined;
   }
 
-  #connectionTo(url: string): VoterConnection {
-    for (const open of this.#connections) if (open.url === url && open.hasCapacity) return open;
-    const connection = new VoterConnection(url, this.#port.dial, this.#port.verify);
+  #connectionTo(url: string, caller: Call['certificate']): VoterConnection {
+    for (const open of this.#connections)
+      if (open.url === url && open.caller === caller && open.hasCapacity) return open;
+    const connection = new VoterConnection(url, this.#port.dial, this.#port.verify, caller);
     this.#connections.add(connection);
     void connection.closed.then(() => this.#connections.delete(connection));
     return connection;

@@ -16,6 +16,8 @@ interface IdentityHeader {
   readonly founders: Identity['founders'];
   /** The member's applied index if it is the only voter; else null. */
   readonly soleVoterIndex: number | null;
+  /** It reads the certificate that a standby forwards for a caller. Absent in release 0.2.0. */
+  readonly acceptsChains?: true;
 }
 
 export function encodeIdentity({ id, clusterId, directoryId, founding, state }: OpenMember): string {
@@ -26,6 +28,7 @@ export function encodeIdentity({ id, clusterId, directoryId, founding, state }: 
     directoryId,
     founders: founding.founders,
     soleVoterIndex: voters.length === 1 && voters[0] === id ? state.applied.index : null,
+    acceptsChains: true,
   } satisfies IdentityHeader);
 }
 
@@ -40,6 +43,11 @@ export function decodeIdentity(text: string): Identity | null {
   } catch {
     return null;
   }
+}
+
+/** `text` is an identity that `decodeIdentity` has accepted. */
+export function acceptsChains(text: string): boolean {
+  return (JSON.parse(text) as IdentityHeader).acceptsChains === true;
 }
 
 /** The members that the report lists at this address. */

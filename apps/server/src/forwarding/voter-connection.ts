@@ -1,6 +1,7 @@
 /**
  * A connection on which a learner forwards the calls of many clients to the client port of a voter. Each call has its
  * caller's token, and is marked as forwarded, so the voter does not take this machine's certificate for the caller's.
+ * A client that logs in by certificate has a connection of its own, which carries that certificate.
  */
 
 import type { Dial } from '@understudy/cluster/internal/peers';
@@ -24,17 +25,20 @@ const LIVENESS_CHECK_MS = 5000;
 
 export class VoterConnection implements RpcTarget {
   readonly url: string;
+  readonly caller: Call['certificate'];
   readonly #socket: RpcSocket;
   /** Calls that wait for the dial. */
   #waiting = 0;
   #wasUsed = true;
 
-  constructor(url: string, dial: Dial, verify: NonNullable<ForwardOptions['verify']>) {
+  constructor(url: string, dial: Dial, verify: NonNullable<ForwardOptions['verify']>, caller?: Call['certificate']) {
     this.url = url;
+    this.caller = caller;
     this.#socket = new RpcSocket(url, dial, {
       maxFrameBytes: MAX_FRAME_BYTES,
       headers: { [FORWARDED_HEADER]: '1' },
       verify,
+      caller,
     });
     const timer = setInterval(() => {
       if (this.#wasUsed || this.#socket.session.outstanding > 0) this.closeIfUnresponsive(LIVENESS_CHECK_MS);

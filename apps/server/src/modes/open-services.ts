@@ -114,7 +114,17 @@ export function openServices(
   const identity = (): string => encodeIdentity(opened);
   const refusesWrites = (): boolean => DETECTORS.learner(member) !== null;
   const backend = rpcBackend(
-    { target, guard, probes, member, identity, refusesWrites, logger, routes: clientPort.routes },
+    {
+      target,
+      guard,
+      probes,
+      member,
+      identity,
+      refusesWrites,
+      logger,
+      routes: clientPort.routes,
+      relay: clientPort.relay,
+    },
     portOptions(config),
   );
   member.metrics.rpcs.includeBytes(() => backend.grpcBytes);

@@ -70,6 +70,7 @@ export class Ports {
       this.#reserves,
       this.#clientListener(config.listenClientUrls),
     );
+    this.client.forwardLogins(config, this.peer.certificates);
     this.#config = withServedUrls(config, {
       listenPeerUrls,
       listenClientUrls: served.client,

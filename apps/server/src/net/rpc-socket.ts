@@ -2,7 +2,13 @@
 import type { Socket } from 'node:net';
 import type { Dial } from '@understudy/cluster/internal/peers';
 import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
-import { connectVerified, dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
+import {
+  type CallerCertificate,
+  CHAIN_HEADER,
+  connectVerified,
+  dialDeadline,
+  type ForwardOptions,
+} from '@understudy/rpc-server';
 import { resetConnection } from '@understudy/rpc-server/internal';
 import { type ClientOptions, WebSocket } from 'ws';
 import { verifiedBy } from './dial.js';
@@ -16,6 +22,8 @@ export interface RpcSocketOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** Checks the other side before the WebSocket is opened; only for client ports. */
   readonly verify?: ForwardOptions['verify'];
+  /** The certificate of the client whose calls are forwarded. It needs `verify`. */
+  readonly caller?: CallerCertificate | undefined;
 }
 
 export class RpcSocket {
@@ -37,7 +45,11 @@ export class RpcSocket {
   #frames = 0;
 
   /** `url` is http or https. */
-  constructor(url: string, { connect, tls, lookup }: Dial, { maxFrameBytes, headers = {}, verify }: RpcSocketOptions) {
+  constructor(
+    url: string,
+    { connect, tls, lookup }: Dial,
+    { maxFrameBytes, headers = {}, verify, caller }: RpcSocketOptions,
+  ) {
     const deadline = dialDeadline(DIAL_TIMEOUT_MS, () => this.close(`${new URL(url).origin} does not answer`), lookup);
     void this.opened.then(deadline.cancel);
     const verified = (_: unknown, done: Parameters<typeof connectVerified>[3]): void =>
@@ -49,6 +61,10 @@ export class RpcSocket {
       // The cast is sound: `ws` takes any duplex stream, also by Node's callback.
       ...(open === undefined ? {} : { createConnection: open as ClientOptions['createConnection'] }),
       headers,
+      ...(caller && {
+        finishRequest: (request) =>
+          request.once('socket', (line) => request.setHeader(CHAIN_HEADER, caller.headerFor(line)).end()),
+      }),
       perMessageDeflate: false,
       maxPayload: maxFrameBytes,
       ...{ lookup: deadline.lookup },

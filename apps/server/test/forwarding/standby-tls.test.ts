@@ -81,7 +81,7 @@ describe.skipIf(lacks('openssl'))('a standby with TLS for clients and peers', { 
   });
 
   // It leaves authentication on.
-  it('gives no client the rights of its own certificate, and forwards tokens', async () => {
+  it('without a secret, sends a user with a certificate elsewhere, and forwards tokens', async () => {
     const direct = new Client({ endpoints: [memberUrl], tls: tls() });
     await direct.auth.userAdd('root', { password: 'secret' });
     await direct.auth.userGrantRole('root', 'root');
@@ -92,13 +92,13 @@ describe.skipIf(lacks('openssl'))('a standby with TLS for clients and peers', { 
     }
     await direct.auth.enable();
     await direct.put('by', 'the name of her certificate');
-    const nobody = { message: expect.stringMatching(/user name is empty/) };
+    const nobody = { message: expect.stringMatching(/connect to a voter.*--cluster-secret-file/), code: 'UNAVAILABLE' };
     const through = new Client({ endpoints: [standbyUrl], tls: tls() }, { followLeader: false });
     await expect(through.put('by', 'nobody', { retry: 'never' })).rejects.toMatchObject(nobody);
     const session = connectHttp2(standbyUrl, tls());
     const request = PutRequest.create({ key: Buffer.from('by') });
     const answer = await unaryCall(session, KVService.methods.put, request);
-    expect(answer.trailers).toMatchObject({ 'grpc-message': expect.stringMatching(/user name is empty/) });
+    expect(answer.trailers).toMatchObject({ 'grpc-status': '14' });
     session.destroy();
     const auth = { user: 'root', password: 'secret' };
     const known = new Client({ endpoints: [standbyUrl], tls: tls(), auth }, { followLeader: false });
@@ -107,7 +107,7 @@ describe.skipIf(lacks('openssl'))('a standby with TLS for clients and peers', { 
     await Promise.all([direct.close(), through.close(), known.close()]);
   });
 
-  it('as a learner, serves each client with the rights of its own certificate or token', async () => {
+  it('does the same as a learner', async () => {
     const direct = new Client({ endpoints: [memberUrl], tls: tls() });
     const fields = [{ name: 'activeSize', value: '3' }];
     await direct.call(LadderService.methods.policySet, { fields, reset: [], version: 0 });
@@ -117,11 +117,11 @@ describe.skipIf(lacks('openssl'))('a standby with TLS for clients and peers', { 
     const clients = [{ tls: tls() }, { tls: asBob, auth: { user: 'root', password: 'secret' } }, { tls: asBob }].map(
       (who) => new Client({ endpoints: [standbyUrl], ...who }, { excludeLearners: false }),
     );
-    const puts = await Promise.allSettled(clients.map((client) => client.put('at', 'a learner')));
+    const puts = await Promise.allSettled(clients.map((client) => client.put('at', 'a learner', { retry: 'never' })));
     expect(puts).toMatchObject([
+      { reason: { code: 'UNAVAILABLE' } },
       { status: 'fulfilled' },
-      { status: 'fulfilled' },
-      { reason: { code: 'PERMISSION_DENIED' } },
+      { reason: { code: 'UNAVAILABLE' } },
     ]);
     await Promise.all([direct, ...clients].map((client) => client.close()));
   });

@@ -5,7 +5,7 @@ import { connect } from 'node:http2';
 import { request as requestHttps } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
-import { KVService, RangeRequest, stringifyJson } from '@understudy/protocol';
+import { KVService, RangeRequest, type RpcError, StatusCode, stringifyJson } from '@understudy/protocol';
 import { grpcFrame } from '@understudy/protocol/internal';
 import type { DialTls } from '@understudy/rpc-server';
 import { RpcSocket } from '../../src/net/rpc-socket.js';
@@ -51,6 +51,47 @@ export async function readsOver(url: string, caller: Caller): Promise<string[]> 
   const read = (protocol: Protocol) => protocol(...dialled, caller.token).catch(() => '');
   const answers = await Promise.all(Object.values(PROTOCOLS).map(read));
   return ALL_PROTOCOLS.filter((_, at) => answers[at]?.includes(SECRET.value));
+}
+
+/**
+ * How a read ends over gRPC and over WebSocket, where a certificate can be a login: `served`, `unavailable` if a client would
+ * try another endpoint, or else the code.
+ */
+export function loginOutcomes(url: string, caller: Caller, headers: Record<string, string> = {}): Promise<string[]> {
+  const [dialled, tls] = target(url, caller);
+  const outcomeOf = (code: number): string =>
+    ({ [StatusCode.OK]: 'served', [StatusCode.UNAVAILABLE]: 'unavailable' })[code] ?? `code ${code}`;
+  const overGrpc = new Promise<number>((resolve) => {
+    const session = connect(dialled, tls).on('error', () => undefined);
+    const head = { ':method': 'POST', ':path': KVService.methods.range.path, 'content-type': 'application/grpc' };
+    const stream = session.request({ ...head, ...headers, token: caller.token });
+    let status: number = StatusCode.UNAVAILABLE;
+    for (const event of ['response', 'trailers']) {
+      stream.on(event, (fields) => {
+        status = Number(fields['grpc-status'] ?? status);
+      });
+    }
+    stream
+      .on('error', () => undefined)
+      .on('close', () => {
+        session.destroy();
+        resolve(status);
+      });
+    stream.resume().end(grpcFrame(RangeRequest.encode(RANGE)));
+  });
+  const socket = new RpcSocket(
+    dialled,
+    { tls: tls as DialTls, connect: undefined },
+    { maxFrameBytes: 4 * 1024 * 1024, headers },
+  );
+  const overWebSocket = socket.session
+    .unary(KVService.methods.range, RANGE, { token: caller.token })
+    .then(
+      () => StatusCode.OK,
+      (error: RpcError) => error.code,
+    )
+    .finally(() => socket.close('done'));
+  return Promise.all([overGrpc.then(outcomeOf), overWebSocket.then(outcomeOf)]);
 }
 
 /** A peer port has no check after the handshake, so any answer means that the caller is in. */

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { FLAGS } from '../../src/config/flags/flag-names.js';
 import { SECURITY_FLAGS } from '../../src/config/flags/security-flags.js';
 import type { Machine } from '../machines.js';
-import { ALL_PROTOCOLS, entersPeerPort, readsOver } from './callers.js';
+import { ALL_PROTOCOLS, entersPeerPort, loginOutcomes, readsOver } from './callers.js';
 import { HAS_OWN_HOST, httpsUrlOf, type Role, SecuredCluster } from './secured-cluster.js';
 import { outsiders, SETUPS, type Settings, type Setup, WEAKER } from './setups.js';
 
@@ -78,6 +78,19 @@ async function intrusions(cluster: SecuredCluster, { server }: Machine, setup: S
   return (await Promise.all([...reads, ...entries])).flat();
 }
 
+/** Whatever a standby has forgotten, a login by certificate is the voters' decision, and a user is never told that it has none. */
+async function expectVotersToCheckLogins(cluster: SecuredCluster, { server }: Machine): Promise<void> {
+  const insider = { ...(await cluster.insider()), token: '' };
+  const callers = outsiders(cluster.machines.directory, insider);
+  for (const url of server.clientUrls) {
+    for (const name of ['no TLS', 'no certificate', 'another CA', 'another name', 'a revoked certificate'] as const) {
+      expect(await readsOver(url, callers[name]), name).toEqual([]);
+    }
+    if (!url.startsWith('https')) continue;
+    for (const outcome of await loginOutcomes(url, insider)) expect(outcome).toBeOneOf(['served', 'unavailable']);
+  }
+}
+
 function describeSlips(setup: Setup, role: Role, slipTags: string[]): void {
   const own = role === 'standby-only' ? { role } : {};
   const isStandby = role === 'standby' || role === 'standby-only';
@@ -94,6 +107,10 @@ function describeSlips(setup: Setup, role: Role, slipTags: string[]): void {
 
   it('with the right settings, serves only insiders and has no problem', async () => {
     await expect.poll(async () => readsOver(httpsUrlOf(cluster.third), await cluster.insider())).toEqual(ALL_PROTOCOLS);
+    if (setup.hasCertificateLogin) {
+      const user = { ...(await cluster.insider()), token: '' };
+      expect(await loginOutcomes(httpsUrlOf(cluster.third), user)).toEqual(['served', 'served']);
+    }
     for (const machine of [cluster.voters[0], cluster.third])
       expect(await intrusions(cluster, machine, setup)).toEqual([]);
     await expect.poll(async () => (await cluster.status()).security).toMatchObject({ unchecked: 0, exposed: 0 });
@@ -114,6 +131,7 @@ function describeSlips(setup: Setup, role: Role, slipTags: string[]): void {
       third.server.joined.then(() => true),
       JOIN_MS,
     );
+    if (isStandby && setup.hasCertificateLogin) await expectVotersToCheckLogins(cluster, third);
     // A standby that cannot even register has nothing behind its peer port, and never becomes a member.
     const found = await intrusions(cluster, third, isStandby && !hasJoined ? { ...setup, refusedPeers: [] } : setup);
     if (found.length > 0) await expect.poll(critical, { message: found.join(', ') }).not.toEqual([]);

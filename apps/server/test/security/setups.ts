@@ -16,6 +16,8 @@ export interface Setup {
   readonly settings: Settings;
   readonly refusedClients: readonly Outsider[];
   readonly refusedPeers: readonly Outsider[];
+  /** A certificate without a token is a login. */
+  readonly hasCertificateLogin?: true;
 }
 
 export const ROOT_PASSWORD = 'root-password';
@@ -54,7 +56,9 @@ export const SETUPS: Readonly<Record<string, Setup>> = {
       'client-crl-file': '@/revoked.crl',
       'peer-crl-file': '@/revoked.crl',
       'tls-min-version': 'TLS1.3',
+      'cluster-secret-file': '@/token.key',
     },
+    hasCertificateLogin: true,
     refusedClients: [...UNCERTIFIED, 'another name', 'a revoked certificate', 'another cipher of TLS 1.2'],
     refusedPeers: [...UNCERTIFIED, 'another name', 'a revoked certificate', 'another cipher of TLS 1.2'],
   },

@@ -49,15 +49,6 @@ const PROBES: Record<Exclude<Difference, 'stop' | 'unread'>, (api: Api, way: Way
     const many = await call('kv/txn', { success: Array(3).fill({ requestRange: ALL_KEYS }) });
     return [large, many].map((answer) => ('error' in answer ? 'own' : "leader's"));
   },
-  async certificate({ call, must }, way) {
-    await must('auth/enable', {});
-    await way.synced();
-    const answer = await call('kv/put', { key });
-    const { token } = await must('auth/authenticate', { name: 'root', password: 'pw' });
-    await must('auth/disable', {}, token as string);
-    await way.synced();
-    return [outcomeOf(answer)];
-  },
 };
 
 it('the manual has the table of differences', () => {
@@ -70,13 +61,7 @@ describe.skipIf(lacks('openssl')).each(ROLES)('a %s does what the table says', {
   const way = new Way(role, true);
 
   beforeAll(async () => {
-    await way.start(['--client-cert-auth', '--standby-mode=auto'], LOWER_LIMITS);
-    const api = new Api(way, 'gRPC');
-    for (const name of ['root', 'alice']) {
-      await api.must('auth/user/add', { name, password: 'pw' });
-      await api.must('auth/user/grant', { user: name, role: 'root' });
-    }
-    api.disconnect();
+    await way.start(['--standby-mode=auto'], LOWER_LIMITS);
   });
   afterAll(() => way.end());
 

@@ -12,7 +12,6 @@ export const DIFFERENCES = {
   hash:         ['`Hash` and `HashKV`',                                   'own',    'own',     "leader's",   'own'],
   moveLeader:   ['`MoveLeader`',                                          'served', 'refused', 'served',     'refused'],
   limits:       ['`--max-request-bytes` and `--max-txn-ops`',             'own',    'own',     "leader's",   "leader's"],
-  certificate:  ['a user with a certificate and no token',                'served', 'served',  'refused',    'served'],
   stop:         ['a JSON stream when the machine stops',                  'error',  'error',   'cut off',    'error'],
   unread:       ['the limit on unread answers of a gRPC connection',      'own',    'own',     'both',       'own'],
 } as const satisfies Record<string, Row>;

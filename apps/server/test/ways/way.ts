@@ -1,4 +1,6 @@
 /** A way into a cluster: the client port of a machine in some role, with or without TLS. The servers run in this process. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Authority, freePorts, waitUntil } from '@understudy/testbed';
 import { expect } from 'vitest';
 import { jsonCall } from '../json-call.js';
@@ -87,7 +89,14 @@ export class Way<Of extends Role | AddedRole = Role> extends Port {
     const authority = new Authority(this.#machines.directory);
     const server = authority.sign('server');
     this.tls = clientTls(authority);
-    return [`--cert-file=${server.certFile}`, `--key-file=${server.keyFile}`, `--trusted-ca-file=${authority.caFile}`];
+    const secretFile = join(this.#machines.directory, 'secret');
+    writeFileSync(secretFile, 'the secret of these machines');
+    return [
+      `--cert-file=${server.certFile}`,
+      `--key-file=${server.keyFile}`,
+      `--trusted-ca-file=${authority.caFile}`,
+      `--cluster-secret-file=${secretFile}`,
+    ];
   }
 
   async #startEntrance(name: string, flags: readonly string[]): Promise<void> {

@@ -9,6 +9,8 @@ export class AbortableCall implements Call {
   readonly client: string | undefined;
   readonly token: string | undefined;
   readonly commonName: string | undefined;
+  readonly loginRefusal: string | undefined;
+  readonly certificate: Call['certificate'];
   readonly forwardedBy: string | undefined;
   readonly native: boolean;
   readonly requireLeader: boolean;
@@ -24,6 +26,8 @@ export class AbortableCall implements Call {
     this.client = given.client;
     this.token = given.token;
     this.commonName = given.commonName;
+    this.loginRefusal = given.loginRefusal;
+    this.certificate = given.certificate;
     this.forwardedBy = given.forwardedBy;
     this.native = given.native === true;
     this.requireLeader = given.requireLeader === true;

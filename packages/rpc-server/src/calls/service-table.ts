@@ -12,7 +12,25 @@ export interface Caller {
   readonly lasting: boolean;
 }
 
-export interface Call {
+/** A client's verified certificate, as the machine that forwards its calls needs it. */
+export interface CallerCertificate {
+  /** The value of `CHAIN_HEADER` for this connection to a member. */
+  headerFor(member: object): string;
+  /** Why the member at this URL would take the caller for one without a login; null if it would not. */
+  refusalAt(target: URL): string | null;
+}
+
+/** What the certificate of a caller says about its user. */
+export interface CertificateLogin {
+  /** The common name of the client's certificate, if clients must have one: the user name, unless there is a token. */
+  readonly commonName?: string | undefined;
+  /** Why a forwarded certificate gives no `commonName`. A voter that the client dials itself may still accept it. */
+  readonly loginRefusal?: string | undefined;
+  /** Set if `commonName` is that of this connection, so that the call can be forwarded with it. */
+  readonly certificate?: CallerCertificate | undefined;
+}
+
+export interface Call extends CertificateLogin {
   /** The request's bytes in protobuf, as received; null if it came as JSON. */
   readonly raw: Uint8Array | null;
   /** How long the caller waits, in milliseconds; undefined for no limit. */
@@ -21,8 +39,6 @@ export interface Call {
   readonly client?: string | undefined;
   /** The token that authenticates the caller; undefined if it sent none. */
   readonly token?: string | undefined;
-  /** The common name of the client's certificate, if clients must have one: the user name, unless there is a token. */
-  readonly commonName?: string | undefined;
   /** Set if another machine has forwarded the call: the registration of a standby, or `1`. Nothing proves it. */
   readonly forwardedBy?: string | undefined;
   /** True over the subprotocol `understudy.v1`, whose clients ask a member for its status before they log in. */

@@ -30,6 +30,8 @@ export abstract class GrpcCall implements Call, StreamListener {
   readonly client: string;
   readonly token: string | undefined;
   readonly commonName: string | undefined;
+  readonly loginRefusal: string | undefined;
+  readonly certificate: Call['certificate'];
   readonly forwardedBy: string | undefined;
   readonly requireLeader: boolean;
   readonly trace: Call['trace'];
@@ -60,7 +62,10 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.token = head.token;
     this.requireLeader = head.requireLeader;
     this.trace = head.trace;
-    this.commonName = head.forwardedBy === undefined ? session.commonName : undefined;
+    const login = head.forwardedBy === undefined ? session.ownLogin : session.forwardedLogin;
+    this.commonName = login?.commonName;
+    this.loginRefusal = login?.loginRefusal;
+    this.certificate = login?.certificate;
     this.forwardedBy = head.forwardedBy;
     this.startedTick = session.server.tick;
     this.#compressed = head.encoding === 'gzip';
@@ -100,6 +105,8 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.over = true;
     if (status === undefined) this.stream.end(OK_TRAILERS);
     else failAnswer(this.stream, this.#forClient(status), this.isWithinMessage);
+    // The certificate is checked once for a connection. On a new one it may pass, since files are replaced at any time.
+    if (status !== undefined && status.text === this.loginRefusal) this.session.drain();
   }
 
   /**

@@ -1,6 +1,7 @@
 /** One HTTP/2 connection of the client port, with its calls and their memory. */
 import type { Duplex } from 'node:stream';
 import { etcdErrors, findMethodByPath, IdTable, RpcError, StatusCode } from '@understudy/protocol';
+import type { CertificateLogin } from '../calls/service-table.js';
 import { addressOf } from '../http/abuse-log.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../http2/http2-connection.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
@@ -20,8 +21,11 @@ const MAX_HELD_BYTES = 64 * 1024 * 1024;
 
 export class GrpcConnection implements Http2Host {
   readonly server: GrpcServer;
-  /** The name in the client's certificate, if the client had to show one. */
-  readonly commonName: string | undefined;
+  /** From the certificate that the client had to show. */
+  readonly ownLogin: CertificateLogin | undefined;
+  /** From the certificate that a standby has sent for its client. A forwarded connection has only one client. */
+  forwardedLogin: CertificateLogin | undefined = undefined;
+  readonly #socket: Duplex;
   readonly client: string;
   readonly shapes: readonly object[];
   readonly #connection: Http2Connection;
@@ -39,7 +43,8 @@ export class GrpcConnection implements Http2Host {
   constructor(server: GrpcServer, socket: Duplex, options: Http2Options, commonName: string | undefined) {
     this.server = server;
     this.client = addressOf(socket);
-    this.commonName = commonName;
+    this.ownLogin = commonName === undefined ? undefined : { commonName, certificate: server.relay?.callerOf(socket) };
+    this.#socket = socket;
     this.#maxCalls = options.maxConcurrentStreams;
     this.#connection = new Http2Connection(socket, this, options);
     this.shapes = shapesOf(this, this.#connection);
@@ -107,6 +112,7 @@ export class GrpcConnection implements Http2Host {
   onStream(stream: Http2Stream, headers: HeaderMap): void {
     const path = headers[':path'] ?? '';
     if (!isGrpcRequest(headers)) {
+      this.forwardedLogin ??= this.server.relay?.loginIn(headers, this.#socket);
       if (headers[':method'] === 'POST' && findMethodByPath(path) !== undefined)
         refuseWithText(stream, 415, 'gRPC has the content type application/grpc');
       else this.server.serveHttp(stream, headers, this.client);

@@ -12,6 +12,7 @@ import { serveHttpStream } from '../http2/http-stream.js';
 import type { Http2Options } from '../http2/http2-connection.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
+import type { CertificateRelay } from '../tls/certificate-relay.js';
 import { type GrpcServerOptions, http2Options } from './connection-options.js';
 import { GrpcConnection } from './grpc-connection.js';
 
@@ -24,6 +25,7 @@ export interface GrpcServerDeps {
   readonly target: RpcTarget;
   readonly guard: HostGuard;
   readonly logger: Logger;
+  readonly relay?: CertificateRelay | undefined;
   /** Requests over HTTP/2 that are not gRPC. */
   readonly onRequest: (request: IncomingMessage, response: ServerResponse) => void;
 }
@@ -33,6 +35,7 @@ export class GrpcServer {
   readonly logger: Logger;
   readonly abuseLog: AbuseLog;
   readonly guard: HostGuard;
+  readonly relay: CertificateRelay | undefined;
   readonly maxMessageBytes: number;
   /** Bytes of messages since the start. */
   readonly figures = { receivedBytes: 0, sentBytes: 0 };
@@ -49,6 +52,7 @@ export class GrpcServer {
     this.logger = deps.logger;
     this.abuseLog = new AbuseLog(deps.logger);
     this.guard = deps.guard;
+    this.relay = deps.relay;
     this.maxMessageBytes = options.maxRequestBytes + MESSAGE_OVERHEAD_BYTES;
     this.#http2 = http2Options(options);
     this.#sweeps = setInterval(() => this.#sweep(), SWEEP_INTERVAL_MS);

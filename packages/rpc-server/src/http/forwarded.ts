@@ -1,9 +1,8 @@
 /**
  * The header of a request that a standby has forwarded. Such a request is not forwarded again.
  *
- * It arrives with the certificate of the standby, not of the user. So a user who is known only by the common name of a
- * certificate is not authenticated through a standby; tokens are forwarded. A client that sets the header itself only
- * loses the common name of its own certificate.
+ * It arrives with the certificate of the standby, which is never taken for the user's. A client that sets the header
+ * itself only loses the common name of its own certificate.
  */
 export const FORWARDED_HEADER = 'understudy-forwarded';
 

@@ -24,11 +24,12 @@ import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
 import { toRpcError } from '../calls/errors.js';
 import type { Logger } from '../calls/logger.js';
 import { scheduled } from '../calls/scheduled-pieces.js';
-import type { Call, RpcTarget, StreamHandler } from '../calls/service-table.js';
+import type { Call, CertificateLogin, RpcTarget, StreamHandler } from '../calls/service-table.js';
+import type { CertificateRelay } from '../tls/certificate-relay.js';
 import { AbuseLog, addressOf } from './abuse-log.js';
 import { admitUpgrade } from './admit-request.js';
 import { closeWith, rawHttpResponse } from './closing-response.js';
-import { forwardedBy } from './forwarded.js';
+import { forwardedBy, wasForwarded } from './forwarded.js';
 import type { HostGuard } from './host-guard.js';
 import { pathOf } from './http-request.js';
 import { maxJsonBytes } from './json-bytes.js';
@@ -59,10 +60,11 @@ export interface WebSocketRpcServerDeps {
   readonly member: AnsweringMember;
   /** See `RpcBackendDeps`. */
   readonly refusesWrites?: (() => boolean) | undefined;
+  readonly relay?: CertificateRelay | undefined;
 }
 
 /** The same for all calls of a connection. */
-type Origin = Pick<Call, 'client' | 'commonName' | 'forwardedBy'>;
+type Origin = Pick<Call, 'client' | 'forwardedBy'> & CertificateLogin;
 
 interface Connection {
   readonly socket: WebSocket;
@@ -114,7 +116,11 @@ export class WebSocketRpcServer {
       return;
     }
     const client = addressOf(socket);
-    const from = { client, commonName, forwardedBy: forwardedBy(request.headers) };
+    const { relay } = this.#deps;
+    const login = wasForwarded(request.headers)
+      ? relay?.loginIn(request.headers, socket)
+      : { commonName, certificate: commonName === undefined ? undefined : relay?.callerOf(socket) };
+    const from = { client, ...login, forwardedBy: forwardedBy(request.headers) };
     this.#server.handleUpgrade(request, socket, head, (accepted) => this.#open(accepted, client, from));
   }
 
@@ -243,6 +249,8 @@ class SessionHandler implements ServerHandler {
       token,
       client: this.#from.client,
       commonName: this.#from.commonName,
+      loginRefusal: this.#from.loginRefusal,
+      certificate: this.#from.certificate,
       forwardedBy: this.#from.forwardedBy,
       native: true,
       requireLeader,

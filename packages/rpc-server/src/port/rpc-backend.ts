@@ -6,6 +6,7 @@ import { GrpcServer } from '../grpc/grpc-server.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { JsonGateway } from '../http/json-gateway.js';
 import { WebSocketRpcServer } from '../http/websocket-server.js';
+import type { CertificateRelay } from '../tls/certificate-relay.js';
 import { ClientHttp } from './client-http.js';
 import type { ClientBackend } from './client-port.js';
 import type { HttpRoutes } from './http-routes.js';
@@ -21,6 +22,8 @@ export interface RpcBackendDeps {
   readonly identity?: (() => string) | undefined;
   /** While it is true, native clients whose connection is forwarded are asked to reconnect, so that they reach another member. */
   readonly refusesWrites?: (() => boolean) | undefined;
+  /** Accepts the logins by certificate that other machines forward. Default: a forwarded call needs a token. */
+  readonly relay?: CertificateRelay | undefined;
   readonly logger: Logger;
   /** Those of the port, for requests over HTTP/2. */
   readonly routes?: HttpRoutes | undefined;
@@ -34,10 +37,10 @@ export interface RpcBackend extends ClientBackend {
 /** `options` are for gRPC; `maxRequestBytes` applies to all three. */
 export function rpcBackend(deps: RpcBackendDeps, options: GrpcServerOptions): RpcBackend {
   const { maxRequestBytes } = options;
-  const { target, guard, probes, logger, routes } = deps;
+  const { target, guard, probes, logger, routes, relay } = deps;
   const http = new ClientHttp(guard, probes, new JsonGateway(target, maxRequestBytes), deps.identity);
   const sockets = new WebSocketRpcServer(
-    { dispatcher: target, guard, member: { ...deps.member, logger }, refusesWrites: deps.refusesWrites },
+    { dispatcher: target, guard, member: { ...deps.member, logger }, refusesWrites: deps.refusesWrites, relay },
     { maxRequestBytes },
   );
   const grpc = new GrpcServer(
@@ -45,6 +48,7 @@ export function rpcBackend(deps: RpcBackendDeps, options: GrpcServerOptions): Rp
       target,
       guard,
       logger,
+      relay,
       onRequest: (request, response) => routes?.handle(request, response) || http.handle(request, response),
     },
     options,

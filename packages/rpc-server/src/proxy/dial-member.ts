@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { reserveTurn } from '@understudy/protocol/internal';
+import type { CallerCertificate } from '../calls/service-table.js';
 import { Http2Client } from '../http2/http2-client.js';
 import type { ReceiveLimits } from '../http2/http2-endpoint.js';
 import type { DialTls } from '../tls/tls-certificates.js';
@@ -26,6 +27,7 @@ export async function dialFirst(
   targets: readonly URL[],
   tls: DialTls | undefined,
   options: ForwardOptions & { readonly onDefect: (error: unknown) => void },
+  caller?: CallerCertificate,
 ): Promise<Http2Client | null> {
   // One dial a turn. In a burst, the handshakes would otherwise wait for each other until all have timed out.
   await reserveTurn();
@@ -33,13 +35,14 @@ export async function dialFirst(
     const dial = (target: URL, end: DialEnd): Socket => {
       const { tcp, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options, (socket) => {
         const client = new Http2Client(socket, target, options.onDefect, MEMBER_LIMITS);
-        verifyHttp2(client, target, options, () => {
+        const onVerified = (): void => {
           if (socket.destroyed || tcp.destroyed) return;
           answered();
           end.answered();
           closeWhenSilent(client, socket);
           resolve(client);
-        });
+        };
+        verifyHttp2(client, target, options, onVerified, caller?.headerFor(socket));
       });
       return tcp.once('close', end.failed);
     };

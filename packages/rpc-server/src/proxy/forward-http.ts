@@ -11,6 +11,7 @@ import {
 } from 'node:http';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { answerUnavailable } from '../http/unavailable.js';
+import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
@@ -40,7 +41,7 @@ export function forwardedHeaders(
 ): Record<string, string | string[]> {
   const kept: Record<string, string | string[]> = {};
   for (const [name, value] of Object.entries(request.headers)) {
-    if (value !== undefined && name !== 'origin' && !HOP_HEADERS.has(name)) kept[name] = value;
+    if (value !== undefined && name !== 'origin' && name !== CHAIN_HEADER && !HOP_HEADERS.has(name)) kept[name] = value;
   }
   const from = [request.headers['x-forwarded-for'], request.socket.remoteAddress].filter(Boolean).join(', ');
   return {

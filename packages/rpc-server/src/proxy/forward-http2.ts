@@ -8,7 +8,9 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { findMethodByPath } from '@understudy/protocol';
 import type { Logger } from '../calls/logger.js';
+import type { CallerCertificate } from '../calls/service-table.js';
 import { admitCall, refuseLargeHeaders } from '../grpc/admit-call.js';
 import { type ConnectionOptions, http2Options } from '../grpc/connection-options.js';
 import { isGrpcRequest } from '../grpc/grpc-request.js';
@@ -105,6 +107,7 @@ class ForwardedClient implements Http2Host, StreamOwner {
   readonly #deps: Http2ForwardingDeps;
   readonly #onGone: Http2Host['onClose'];
   readonly #connection: Http2Connection;
+  readonly #caller: CallerCertificate | undefined;
   /** The connections to members: that of `#upstream`, and former ones with open calls. */
   #members: Http2Client[] = [];
   #upstream: Upstream | null = null;
@@ -116,6 +119,7 @@ class ForwardedClient implements Http2Host, StreamOwner {
   constructor(deps: Http2ForwardingDeps, socket: Duplex, options: Http2Options, onGone: Http2Host['onClose']) {
     this.#deps = deps;
     this.#onGone = onGone;
+    this.#caller = deps.relay?.callerOf(socket);
     this.#connection = new Http2Connection(socket, this, options);
     // These run after the connection has handled the same events.
     socket.on('data', () => this.throttle()).on('drain', () => setImmediate(() => this.throttle()));
@@ -197,8 +201,9 @@ class ForwardedClient implements Http2Host, StreamOwner {
     const known = this.#upstream;
     const { member, dialled } = known !== null && isCurrent(known, targets) ? known : this.#dial(targets);
     const begin = (to: Http2Client | null): void => {
-      if (to === null) forwarded.fail(whyNotForwarded(this.#deps));
-      else forwarded.begin(to);
+      const refusal = to === null ? whyNotForwarded(this.#deps) : (this.#caller?.refusalAt(to.target) ?? null);
+      if (to !== null && (refusal === null || !needsCertificate(headers))) forwarded.begin(to);
+      else if (refusal !== null) forwarded.fail(refusal);
     };
     if (member === undefined) void dialled.then(begin);
     else begin(member);
@@ -213,7 +218,10 @@ class ForwardedClient implements Http2Host, StreamOwner {
   /** Open calls, and those that wait for the former dial, stay with the former member until they end. */
   #dial(targets: readonly URL[]): Upstream {
     void this.#upstream?.dialled.then((former) => former?.closeWhenIdle());
-    const upstream: Upstream = { preferred: targets[0], dialled: dialFirst(targets, this.#deps.tls, this.#deps) };
+    const upstream: Upstream = {
+      preferred: targets[0],
+      dialled: dialFirst(targets, this.#deps.tls, this.#deps, this.#caller),
+    };
     void upstream.dialled.then((member) => {
       upstream.member = member;
       if (member !== null) this.#members = [...this.#members.filter(({ destroyed }) => !destroyed), member];
@@ -237,6 +245,12 @@ function isCurrent({ preferred, member }: Upstream, targets: readonly URL[]): bo
   if (member === null || !member.acceptsRequests) return false;
   if (isSame(member.target, targets[0])) return true;
   return isSame(preferred, targets[0]) && targets.some((target) => isSame(target, member.target));
+}
+
+/** Whether this is a gRPC call that needs a user, and has no token. */
+function needsCertificate(headers: HeaderMap): boolean {
+  if ((headers['token'] ?? headers['authorization'] ?? '') !== '' || !isGrpcRequest(headers)) return false;
+  return (findMethodByPath(headers[':path'] ?? '')?.permission ?? 'none') !== 'none';
 }
 
 function isSame(a: URL | undefined, b: URL | undefined): boolean {

@@ -8,6 +8,7 @@ import type { Duplex } from 'node:stream';
 import { FrameWriter } from '@understudy/protocol';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import { GOODBYE, isNativeUpgrade } from '../http/websocket-server.js';
+import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { forwardedHeaders } from './forward-http.js';
 import { type ForwardOptions, whyNotForwarded } from './member-socket.js';
@@ -53,9 +54,18 @@ export function forwardUpgrade(
     close: () => socket.destroy(),
   };
   if (socket.destroyed) return pipe;
+  const caller = isNativeUpgrade(request) ? options.relay?.callerOf(socket) : undefined;
+  /** The frames are not read here, so a client is refused whether or not its calls would have a token. */
+  let refusal: string | null = null;
   const dial = (target: URL, end: DialEnd): Dialling => {
     const verified = (onward: Socket, answered: () => void): void => {
       onward.once('close', end.failed);
+      const refused = caller?.refusalAt(target) ?? null;
+      if (refused !== null) {
+        refusal = refused;
+        onward.destroy();
+        return;
+      }
       onward.once('data', (first: Buffer) => {
         answered();
         end.answered();
@@ -66,13 +76,13 @@ export function forwardUpgrade(
         passed(first);
         onward.on('data', passed);
       });
-      onward.write(handshake(request, target, options));
+      onward.write(handshake(request, target, options, caller?.headerFor(onward)));
     };
     return dialVerified(target, tls, options, { verified, failed: end.failed });
   };
   socket.on('error', () => socket.destroy());
   const dialling = dialStaggered(targets, dial, () =>
-    closeWith(socket, rawHttpResponse('503 Service Unavailable', whyNotForwarded(options))),
+    closeWith(socket, rawHttpResponse('503 Service Unavailable', refusal ?? whyNotForwarded(options))),
   );
   socket.once('close', dialling.destroy);
   return pipe;
@@ -84,8 +94,13 @@ function sendGoaway(socket: Duplex): void {
   writer.flush((frame) => socket.write(Uint8Array.of(FINAL_BINARY_FRAME, frame.length, ...frame)));
 }
 
-function handshake(request: IncomingMessage, target: URL, options: ForwardOptions): string {
-  const headers = { ...forwardedHeaders(request, target, options), connection: 'Upgrade', upgrade: 'websocket' };
+function handshake(request: IncomingMessage, target: URL, options: ForwardOptions, chain: string | undefined): string {
+  const headers = {
+    ...forwardedHeaders(request, target, options),
+    ...(chain !== undefined && { [CHAIN_HEADER]: chain }),
+    connection: 'Upgrade',
+    upgrade: 'websocket',
+  };
   const lines = Object.entries(headers).flatMap(([name, value]) => [value].flat().map((one) => `${name}: ${one}`));
   return `${request.method} ${request.url} HTTP/1.1\r\n${lines.join('\r\n')}\r\n\r\n`;
 }

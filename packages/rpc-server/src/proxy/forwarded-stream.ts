@@ -15,6 +15,7 @@ import type { ClientRequest, FieldSink, Http2Client } from '../http2/http2-clien
 import { ErrorCode } from '../http2/http2-errors.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
+import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 
 /** The connection of the client that a forwarded stream belongs to. */
 export interface StreamOwner {
@@ -96,7 +97,7 @@ export class ForwardedStream implements ClientRequest {
   writeFields(block: FieldSink): void {
     for (const name in this.#headers) {
       // The origin was checked here, and the host is the standby's.
-      if (name.startsWith(':') || name === 'origin' || name === 'host') continue;
+      if (name.startsWith(':') || name === 'origin' || name === 'host' || name === CHAIN_HEADER) continue;
       block.add(name, this.#headers[name] ?? '');
     }
     block.add(FORWARDED_HEADER, this.#owner.mark);

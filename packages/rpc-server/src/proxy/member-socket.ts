@@ -3,6 +3,7 @@ import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'n
 import { connect as connectTls } from 'node:tls';
 import type { DescriptorReserve } from '../http/descriptor-reserve.js';
 import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
+import type { CertificateRelay } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialDeadline } from './dial-deadline.js';
 
@@ -21,6 +22,8 @@ export interface ForwardOptions {
    * undefined if it shows none. Nothing of a client is sent before this resolves with true. Default: no verification.
    */
   readonly verify?: ((target: URL, identity: string | undefined) => Promise<boolean>) | undefined;
+  /** Sends the certificate of a gRPC or native client to the member. Default: only tokens are forwarded. */
+  readonly relay?: CertificateRelay | undefined;
   /** The reserve that guards the port. A forwarded client takes a second descriptor, which it then guards too. */
   readonly reserve?: DescriptorReserve | undefined;
   /** Node's by default. */

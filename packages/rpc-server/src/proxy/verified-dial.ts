@@ -1,7 +1,8 @@
-/** Asks who is at the other end of a new connection, on that same connection, before it carries anything of a client. */
+/** Asks who is at the other end of a new connection, on that same connection, before it carries any call of a client. */
 import type { Socket } from 'node:net';
 import { FORWARDED_HEADER, IDENTITY_HEADER, IDENTITY_PATH } from '../http/forwarded.js';
 import type { Http2Client } from '../http2/http2-client.js';
+import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialSocket, type ForwardOptions } from './member-socket.js';
 import type { Dialling } from './staggered-dial.js';
@@ -81,14 +82,15 @@ function askIdentity(socket: Socket, target: URL, onHead: (head: string) => unkn
   socket.write(`HEAD ${IDENTITY_PATH} HTTP/1.1\r\nhost: ${target.host}\r\n${FORWARDED_HEADER}: 1\r\n\r\n`);
 }
 
-/** Takes a new connection. Calls `onVerified`, or destroys the connection. */
+/** Takes a new connection. Calls `onVerified`, or destroys the connection. `chain` is the value of `CHAIN_HEADER`. */
 export function verifyHttp2(
   client: Http2Client,
   target: URL,
   { verify }: ForwardOptions,
   onVerified: () => void,
+  chain?: string,
 ): void {
-  if (verify === undefined) {
+  if (verify === undefined && chain === undefined) {
     void client.greeted.then(onVerified);
     return;
   }
@@ -97,7 +99,10 @@ export function verifyHttp2(
     method: 'GET',
     path: IDENTITY_PATH,
     hasBody: false,
-    writeFields: (block) => block.add(FORWARDED_HEADER, '1'),
+    writeFields(block) {
+      block.add(FORWARDED_HEADER, '1');
+      if (chain !== undefined) block.add(CHAIN_HEADER, chain);
+    },
     onOpen() {},
     onHeaders(headers) {
       identity ??= headers[IDENTITY_HEADER];
@@ -106,7 +111,7 @@ export function verifyHttp2(
     onEnd() {},
     onWritable() {},
     onClose() {
-      if (client.acceptsRequests) void settle(client, verify(target, identity), onVerified);
+      if (client.acceptsRequests) void settle(client, verify?.(target, identity) ?? Promise.resolve(true), onVerified);
       else client.destroy();
     },
   });

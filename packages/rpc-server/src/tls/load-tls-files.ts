@@ -70,6 +70,8 @@ export interface LoadedTls extends Identity {
   readonly expiries: readonly Expiry[];
   /** Set if this process issues its own certificate; returns null until a new one is due. It reads no file. */
   readonly reissue?: () => LoadedTls | null;
+  /** Set with `reissue`: the key of the CA, in PEM. */
+  readonly issuerKey?: string;
   readonly warnings: readonly string[];
 }
 
@@ -141,6 +143,7 @@ function withIssued(loaded: LoadedTls, ca: KeyPair, issue: (ca: KeyPair) => KeyP
     ...own,
     dialling: loaded.dialling.key === ca.key ? own : loaded.dialling,
     dialCa: ca.cert,
+    issuerKey: ca.key,
     reissue: () => (isFresh() && !lacksAddress() ? null : withIssued(loaded, ca, issue)),
   };
 }

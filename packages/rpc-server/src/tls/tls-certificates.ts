@@ -125,7 +125,7 @@ export class TlsCertificates {
     logFailedHandshakes(events, this.#refusals, needsClientCert);
     if (!needsClientCert) return;
     server.prependListener('secureConnection', (socket) => this.#noteClient(socket));
-    verifyClients(events, () => this.#rules(this.files), this.#refusals);
+    verifyClients(events, () => this.clientRules, this.#refusals);
   }
 
   /** Its properties are getters, so that each spread has the present certificates. */
@@ -173,6 +173,16 @@ export class TlsCertificates {
   get unusableFlags(): string[] {
     const lasting = [...this.#unusable.values()].filter(({ sinceMs }) => performance.now() - sinceMs > REPLACEMENT_MS);
     return lasting.map(({ flag }) => flag);
+  }
+
+  /** What a client's certificate must meet now. */
+  get clientRules(): CertificateRules {
+    return this.#rules(this.files);
+  }
+
+  /** The key of the CA, in PEM, if this process issues its own certificate. */
+  get issuerKey(): string | undefined {
+    return this.#loaded.value.issuerKey;
   }
 
   /** The common name of the client's certificate; undefined without `--client-cert-auth`. */
