@@ -65,6 +65,8 @@ const MEANINGS: Record<Code, string> = {
     "A machine's [security settings](security.md#machines-that-admit-more) are weaker than a voter's. The status names the flag to correct.",
   'refuses-clients':
     'The voters require client certificates, and a standby has a port that verifies none. Callers [get nothing](security.md#standbys) there.',
+  'cannot-forward':
+    'A standby has reached the client port of no voter for five seconds, so it [is not ready](ladder.md#what-a-standby-answers). It remains a spare. If it is not meant to forward, give it `--standby-mode=redirect`.',
   'same-name': 'Machines that run from a cluster folder have the same host name, so commands cannot tell them apart.',
   'machines-outdated':
     'The voters have moved away from the `machines` of the cluster folder. The remedy has [the line to write](bootstrap.md#an-outdated-list-of-machines).',

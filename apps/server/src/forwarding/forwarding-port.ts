@@ -25,11 +25,13 @@ import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Network } from '../environment.js';
+import { usesTls } from '../net/address-kinds.js';
 import { dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { AnonymousDial } from './anonymous-dial.js';
 import { clientTargets } from './client-target.js';
+import { askVoter, ForwardingCheck } from './forwarding-check.js';
 import { OlderMembers } from './older-members.js';
 import { portOptions } from './port-options.js';
 import { TargetVerifier } from './target-verifier.js';
@@ -66,6 +68,8 @@ export class ForwardingPort extends ClientPort {
   /** Decides whether the machine at an address may get calls. */
   readonly verify: TargetVerifier['verify'];
   readonly callers = new TrustedCallers();
+  /** Called before the targets of a call are chosen. */
+  beforeForwarding: () => void = () => undefined;
   readonly #logger: Logger;
   readonly #network: Network;
   readonly #reserve: DescriptorReserve;
@@ -73,6 +77,7 @@ export class ForwardingPort extends ClientPort {
   readonly #unreachable = new UnreachableMembers();
   readonly #older = new OlderMembers();
   #relay: CertificateRelay | undefined;
+  #check: ForwardingCheck | null = null;
   #forwarder: ClientBackend | null = null;
   #source: ClusterSource | null = null;
   /** The standby that this machine is, or was last. */
@@ -152,12 +157,42 @@ export class ForwardingPort extends ClientPort {
       },
     });
     this.#forward(probes);
+    this.#check = config.standbyMode === 'redirect' ? null : this.#newCheck(config, standby);
+  }
+
+  /** Null unless this is a standby that forwards. */
+  get check(): Pick<ForwardingCheck, 'fault' | 'whyNotReady'> | null {
+    return this.#check;
+  }
+
+  /** It dials with the certificate that the standby's callers get. */
+  #newCheck({ listenClientUrls, statefulSet }: Config, standby: StandbyLoop): ForwardingCheck {
+    const { certificates } = this;
+    const verifiesCallers = Boolean(certificates?.files.trustedCaFile) && listenClientUrls.some(usesTls);
+    // A rollout that stops requiring client certificates may begin with a standby, and would wait for it for ever.
+    const showsCertificate = verifiesCallers || this.callers.hasLocalApps || statefulSet !== null;
+    const { tls } = certificates === null || showsCertificate ? this.dial : new AnonymousDial(certificates);
+    return new ForwardingCheck({
+      targets: () => this.targets(),
+      isRegistered: () => standby.registered,
+      ask: (url) => askVoter(url, tls, verifiedBy(this.verify, this.dial)),
+      onChange: (fault) => {
+        if (fault === null) this.#logger.info('this standby can forward clients again');
+        else this.#logger.warn({ code: 'cannot-forward' }, `this standby cannot forward clients: ${fault}`);
+      },
+    });
+  }
+
+  #stopCheck(): void {
+    this.#check?.stop();
+    this.#check = null;
   }
 
   /** From now on, `source` says where clients are forwarded to. */
   follow(config: Config, source: ClusterSource): void {
     this.#livenessMs = peerTimeoutMs(config, LIVENESS_TIMEOUT_MS);
     this.#source = source;
+    this.#stopCheck();
     if (this.#forwarder !== null) return;
     const { certificates } = this;
     const trusted = this.#newForwarder(config);
@@ -177,7 +212,10 @@ export class ForwardingPort extends ClientPort {
         tls: (anonymous ?? this.dial).tls,
         relay: this.#relay,
         routes: this.routes,
-        targets: () => this.#parse(...this.targets()),
+        targets: () => {
+          this.beforeForwarding();
+          return this.#parse(...this.targets());
+        },
         servesDirectly: () => this.#member !== null && this.#source?.votes === true,
         standby: () => this.#standby?.registration ?? '1',
         onConnection: (target, connection) => {
@@ -226,6 +264,7 @@ export class ForwardingPort extends ClientPort {
   }
 
   override async close(): Promise<void> {
+    this.#stopCheck();
     if (this.#forwarded.size > 0) {
       this.drain();
       this.#forwarder?.drain();

@@ -10,6 +10,8 @@ import { isLoopback } from '../net/address-kinds.js';
 
 export class TrustedCallers {
   readonly #localApps = new WeakSet<Duplex>();
+  /** Whether a port for local apps is open. */
+  hasLocalApps = false;
 
   /** Like `listen`, and trusts the connections to a Unix socket, and to a plain port that is bound to loopback. */
   notingLocalApps(listen: Listen): Listen {
@@ -17,6 +19,7 @@ export class TrustedCallers {
       const { host, path } = address;
       const isPlain = !(server instanceof TlsServer);
       if (path !== undefined || (isPlain && isLoopback(`http://${isIPv6(host) ? `[${host}]` : host}:0`))) {
+        this.hasLocalApps = true;
         server.prependListener(isPlain ? 'connection' : 'secureConnection', (socket) => this.#localApps.add(socket));
       }
       return listen(server, address);

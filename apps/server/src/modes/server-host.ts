@@ -68,7 +68,7 @@ export function serverHost(deps: HostDeps): ServerHost {
         description: {
           ...standbyFromConfig(config(), []),
           release: SERVER_VERSION,
-          hostReport: () => MachineSecurity.encode(security()),
+          hostReport: () => MachineSecurity.encode({ ...security(), forwardingFault: clientPort.check?.fault ?? undefined }),
         },
         connect: connectByRpc(peerPort.dial),
         advice: { recovery, otherCluster: join, ...environment.standbyAdvice },

@@ -19,7 +19,10 @@ export function serveStandby(deps: ModeDeps, config: Config, mode: Standby): Sta
   const { loop } = mode;
   deps.peerPort.answerInspections(standbyAnswer(deps, config, () => loop.cluster));
   if (config.clusterDir) callWhileLost(loop, deps.peerPort, config, mode.ended);
-  const readiness = new Readiness({ unregistered: () => whyUnregistered(loop) }, deps.processDetectors);
+  const readiness = new Readiness(
+    { unregistered: () => whyUnregistered(loop), 'cannot-forward': () => whyNotForwarding(deps) },
+    deps.processDetectors,
+  );
   const probes: ProbeSource = {
     version: VERSION_REPORT,
     live: () => true,
@@ -35,7 +38,11 @@ export function serveStandby(deps: ModeDeps, config: Config, mode: Standby): Sta
   return { ...mode, probes };
 }
 
-/** A standby is ready if it can send clients to a member and is registered with the leader. */
+async function whyNotForwarding({ clientPort }: ModeDeps): Promise<string | null> {
+  const fault = await clientPort.check?.whyNotReady();
+  return fault ? `this standby cannot forward clients: ${fault}` : null;
+}
+
 function whyUnregistered(loop: StandbyLoop): string | null {
   if (loop.registered) return null;
   return loop.waitsFor ?? (loop.cluster === null ? 'no cluster is known yet' : 'not registered with a leader');

@@ -27,6 +27,7 @@ interface Baseline extends Setup {
 
 /** The most standbys that are named for each kind of problem. */
 const MAX_NAMED_STANDBYS = 5;
+const MAX_FAULT_CHARACTERS = 400;
 const COPY_FOLDER =
   'Copy the current cluster folder to every machine, which needs no restart. Stop a machine that you no longer trust instead.';
 
@@ -71,6 +72,7 @@ function* problemsOf(machine: ReviewedMachine, baseline: Baseline): Generator<Pr
     yield hasOtherFolder ? { ...problem, remedy: COPY_FOLDER } : problem;
   }
   if (anonymous.length > 0 && isShielded(machine, baseline)) yield withGaps('refuses-clients', machine, anonymous);
+  else if (report?.forwardingFault) yield problemOf('cannot-forward', subject, printable(report.forwardingFault));
   // If all voters have such a port, a member's is nothing to point out.
   const isUnusual = voters.some(
     (voter) =>
@@ -84,6 +86,11 @@ function* problemsOf(machine: ReviewedMachine, baseline: Baseline): Generator<Pr
   const unusable = new Set(report?.unusableFlags.map((flag) => `--${flag}`));
   if (unusable.size > 0) yield problemOf('tls-files-unusable', subject, [...unusable].join(' and '));
   yield* certificateProblems(subject, report?.certificates ?? []);
+}
+
+/** Any process that reaches the peer port can send this text. */
+function printable(text: string): string {
+  return text.slice(0, MAX_FAULT_CHARACTERS).replace(/[^ -~]/g, '?');
 }
 
 function isMember({ subject }: ReviewedMachine): boolean {

@@ -134,7 +134,7 @@ function loseQuorum({ node }: Member): void {
 
 type Cause = (member: Member, started: Awaited<ReturnType<typeof start>>) => unknown;
 
-const CAUSES: Record<Exclude<ConditionCode, 'unregistered'>, Cause> = {
+const CAUSES: Record<Exclude<ConditionCode, 'unregistered' | 'cannot-forward'>, Cause> = {
   stopping: (_, { server }) => servicesOf(server).drain(),
   'no-data': ({ state }) => override(state, 'confState', { ...state.confState, voters: [7] }),
   'not-reader': ignore,

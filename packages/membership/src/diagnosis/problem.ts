@@ -205,6 +205,11 @@ const KINDS = {
   ],
   'admits-more': ['critical', 'admits callers whom a voter refuses', ''],
   'refuses-clients': ['warning', 'cannot forward clients whose certificates it does not verify', ''],
+  'cannot-forward': [
+    'warning',
+    'cannot forward clients to any voter',
+    "Check the firewall, its TLS flags, and the voters' --advertise-client-urls. It can still replace a voter.",
+  ],
   'same-name': [
     'warning',
     'Several running machines have one name',

@@ -12744,6 +12744,8 @@ export interface MachineSecurity {
   unusableFlags: string[];
   /** of the key that encrypts; absent without one */
   backupKeyId?: string | undefined;
+  /** why a standby reaches no voter's client port; absent if it does */
+  forwardingFault?: string | undefined;
 }
 
 export function sizeMachineSecurity(m: MachineSecurity): number {
@@ -12757,6 +12759,7 @@ export function sizeMachineSecurity(m: MachineSecurity): number {
   if (m.encryptsBackups !== undefined) n += 2;
   for (const item of m.unusableFlags) n += 1 + sizeOfString(item);
   if (m.backupKeyId !== undefined) n += 1 + sizeOfString(m.backupKeyId);
+  if (m.forwardingFault !== undefined) n += 1 + sizeOfString(m.forwardingFault);
   return n;
 }
 
@@ -12800,6 +12803,10 @@ export function writeMachineSecurity(m: MachineSecurity, w: WireWriter): void {
     w.byte(74);
     w.string(m.backupKeyId);
   }
+  if (m.forwardingFault !== undefined) {
+    w.byte(82);
+    w.string(m.forwardingFault);
+  }
 }
 
 export function readMachineSecurity(r: WireReader, end: number): MachineSecurity {
@@ -12812,6 +12819,7 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
   let encryptsBackups: boolean | undefined = undefined;
   const unusableFlags: string[] = [];
   let backupKeyId: string | undefined = undefined;
+  let forwardingFault: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -12843,6 +12851,9 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
       case 74:
         backupKeyId = r.string(end);
         break;
+      case 82:
+        forwardingFault = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MachineSecurity', MachineSecurity.fields);
     }
@@ -12858,6 +12869,7 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
     encryptsBackups,
     unusableFlags,
     backupKeyId,
+    forwardingFault,
   };
 }
 
@@ -12880,6 +12892,9 @@ export const MachineSecurity: MessageType<MachineSecurity> = {
     /* @__PURE__ */ describeField(9, 'backup_key_id', 'backupKeyId', 'backupKeyId', 'string', {
       oneof: '_backup_key_id',
     }),
+    /* @__PURE__ */ describeField(10, 'forwarding_fault', 'forwardingFault', 'forwardingFault', 'string', {
+      oneof: '_forwarding_fault',
+    }),
   ],
   create(init?: Partial<MachineSecurity>): MachineSecurity {
     return {
@@ -12892,6 +12907,7 @@ export const MachineSecurity: MessageType<MachineSecurity> = {
       encryptsBackups: init?.encryptsBackups,
       unusableFlags: init?.unusableFlags ?? [],
       backupKeyId: init?.backupKeyId,
+      forwardingFault: init?.forwardingFault,
     };
   },
   sizeOf: sizeMachineSecurity,

@@ -64,6 +64,12 @@ export const CONDITIONS = {
     check: 'ready',
     probes: ['health', 'serializable'],
   },
+  'cannot-forward': {
+    meaning: 'a standby reaches the client port of no voter',
+    check: 'ready',
+    probes: ['health', 'serializable'],
+    problems: ['cannot-forward'],
+  },
   'no-data': {
     meaning: 'a new member has not received the data yet, and does not forward',
     gate: 'arrival',
