@@ -92,6 +92,7 @@ export class Server {
         firstStart: deps.firstStart,
         peerPort: ports.peer,
         clientPort: ports.client,
+        defaultClientPort: ports.defaultClient,
         replicaSet: this.replicaSet,
         processDetectors: this.readiness.detectors,
         config: () => this.#config,

@@ -83,11 +83,13 @@ function assignments(prefix: string, variables: Readonly<Record<string, string>>
   return Object.entries(variables).map(([variable, value]) => `${prefix}_${variable}=${shellWord(value)}`);
 }
 
-/** On the host of the peer URL, with TLS if a member serves its clients with it. */
+/** With TLS if a member serves its clients with it. On the host of the peer URL, unless no voter serves other hosts. */
 function likelyClientUrl(peerUrl: string, others: readonly Member[]): string {
   const published = others.flatMap(({ clientUrls }) => clientUrls).filter((url) => url.startsWith('http'));
   const scheme = published.some((url) => url.startsWith('https:')) ? 'https' : 'http';
-  const { hostname } = new URL(peerUrl);
+  const isForOtherHosts = (url: string): boolean => !isLocalOnly(url) || ['0.0.0.0', '::'].includes(hostOf(url));
+  const isOpen = others.some(({ isLearner, clientUrls }) => !isLearner && clientUrls.some(isForOtherHosts));
+  const hostname = isOpen || isLocalOnly(peerUrl) ? new URL(peerUrl).hostname : '127.0.0.1';
   const isHere = (url: string): boolean =>
     hostOf(url) === hostOf(peerUrl) || (isLocalOnly(url) && isLocalOnly(peerUrl));
   const neighbours = others.filter(({ peerUrls }) => peerUrls.some(isHere));

@@ -9,8 +9,8 @@ export interface ServerOptions {
   readonly dataDir?: string;
   /**
    * Where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH
-   * and unixs://PATH: a unix socket. Default: http://localhost:2379; with join, this machine's address, and https
-   * if it has a certificate.
+   * and unixs://PATH: a unix socket. Default: http://localhost:2379; with join, this machine's address if a voter
+   * serves other hosts, and https if it has a certificate.
    */
   readonly listenClientUrls?: readonly string[];
   /** Additional client URLs, which are not advertised; the other client URLs still serve HTTP. */

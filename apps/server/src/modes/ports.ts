@@ -1,5 +1,6 @@
 /** The peer port and the client port of a process. They stay bound while it changes its mode. */
 
+import { searchCluster } from '@understudy/cluster/internal/machine';
 import {
   descriptorReserves,
   type HttpRoute,
@@ -20,6 +21,7 @@ import { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { PeerPort } from '../peers/peer-port.js';
 import { withIssuer } from '../security/issued-certificate.js';
 import type { Logger } from '../telemetry/logger.js';
+import { DefaultClientPort } from './default-client-port.js';
 import { formerPeerUrls, withRegisteredSchemes } from './registered-urls.js';
 
 interface PortsDeps {
@@ -31,6 +33,7 @@ interface PortsDeps {
 export class Ports {
   readonly peer: PeerPort;
   readonly client: ForwardingPort;
+  readonly defaultClient: DefaultClientPort;
   readonly #deps: PortsDeps;
   readonly #reserves: ReturnType<typeof descriptorReserves>;
   /** Once the ports are bound, it has the URLs as they are served. */
@@ -53,6 +56,13 @@ export class Ports {
       this.#reserves.clients,
       ownRoutes,
     );
+    this.defaultClient = new DefaultClientPort({
+      logger,
+      disk: environment.disk,
+      cluster: () => this.client.cluster,
+      find: (urls) => searchCluster(this.peer.dial)(urls),
+    });
+    this.client.beforeForwarding = this.defaultClient.refresh;
   }
 
   /** Resolves with the configuration that has the ports which the system chose. */
@@ -68,7 +78,7 @@ export class Ports {
       hostGuard(config),
       await this.#loadCertificates(config.clientTls, ''),
       this.#reserves,
-      this.#clientListener(config.listenClientUrls),
+      this.defaultClient.guarding(config, this.#clientListener(config.listenClientUrls)),
     );
     this.client.forwardLogins(config, this.peer.certificates);
     this.#config = withServedUrls(config, {

@@ -14,6 +14,7 @@ import { standbyFromConfig } from '../standby/standby-machine.js';
 import { openTraces } from '../telemetry/traces.js';
 import { SERVER_VERSION } from '../version.js';
 import { type Attachment, changeAfter, findingsOf } from './attachment.js';
+import type { DefaultClientPort } from './default-client-port.js';
 import type { ModeDeps } from './open-services.js';
 import { PeerMode } from './peer-mode.js';
 import { type StandbyMode, serveStandby } from './standby-mode.js';
@@ -28,6 +29,7 @@ interface HostDeps extends ModeDeps, Pick<ServerHost, 'onBegin' | 'refuseRemoved
   readonly attachments: readonly Attachment[];
   /** Undefined without a cluster folder. */
   readonly firstStart: FirstStart | undefined;
+  readonly defaultClientPort: DefaultClientPort;
   readonly config: () => Config;
   /** Updates the addresses in `config` from the SRV records. */
   readonly discover: () => Promise<void>;
@@ -57,18 +59,31 @@ export function serverHost(deps: HostDeps): ServerHost {
       for (const each of attachments) own = (await each.configureMember?.(own, reason)) ?? own;
       const traces = own.tracing ? await openTraces(own.tracing, logger) : null;
       const memberDeps = { ...deps, traces, attached: findingsOf(attachments) };
-      return prepareStorage(deps, own, (start) => new PeerMode(memberDeps, own, start));
+      const host = await prepareStorage(deps, own, (start) => new PeerMode(memberDeps, own, start));
+      return {
+        ...host,
+        beforeNewLog: (plan) => deps.defaultClientPort.decideForMember(own, plan),
+        openState: async (log) => {
+          own = await deps.defaultClientPort.forMember(own);
+          return host.openState(log);
+        },
+      };
     },
     prepareStandby: async ({ wasMember }) => {
       // The SRV records may have changed since the start, and a standby may know no other address.
       if (wasMember) await deps.discover();
+      const present = deps.defaultClientPort.forStandby(config());
       const security = ownSecurity(config(), deps);
       const { recovery, join } = adviceFor(config());
       return {
         description: {
           ...standbyFromConfig(config(), []),
           release: SERVER_VERSION,
-          hostReport: () => MachineSecurity.encode({ ...security(), forwardingFault: clientPort.check?.fault ?? undefined }),
+          get clientUrls() {
+            return present().advertiseClientUrls;
+          },
+          hostReport: () =>
+            MachineSecurity.encode({ ...security(present()), forwardingFault: clientPort.check?.fault ?? undefined }),
         },
         connect: connectByRpc(peerPort.dial),
         advice: { recovery, otherCluster: join, ...environment.standbyAdvice },

@@ -10,17 +10,18 @@ import { usesTls } from '../net/address-kinds.js';
 
 export type CertifiedPorts = Record<'clientPort' | 'peerPort', { readonly certificates: TlsCertificates | null }>;
 
+type ClientUrls = Pick<Config, 'listenClientUrls' | 'listenClientHttpUrls'>;
 type InUse = TlsCertificates['inUse'];
 
 /** A standby's report must stay below 64 KiB. The bundle of all public CAs has fewer entries. */
 const MAX_ENTRIES = 200;
 
-/** Returns a function, since files are replaced and certificates expire while the machine runs. */
-export function ownSecurity(config: Config, ports: CertifiedPorts): () => MachineSecurity {
+/** Returns a function, since files are replaced, certificates expire and a standby's client URLs change while it runs. */
+export function ownSecurity(config: Config, ports: CertifiedPorts): (urls?: ClientUrls) => MachineSecurity {
   const tokenKey = config.jwt === null ? '' : tokenSchemeOf(config.jwt);
   const [backupKeyId] = config.backup?.keys.map(keyIdOf) ?? [];
-  return () => ({
-    clients: describePort(clientUrlsOf(config), ports.clientPort.certificates),
+  return (urls = config) => ({
+    clients: describePort(clientUrlsOf(urls), ports.clientPort.certificates),
     peers: describePort(config.listenPeerUrls, ports.peerPort.certificates),
     certificates: ownCertificates(config, ports),
     certificateLogin: config.clientTls?.clientCertAuth === true,
@@ -45,7 +46,7 @@ export function ownCertificates(config: Config, { clientPort, peerPort }: Certif
     });
 }
 
-function clientUrlsOf({ listenClientUrls, listenClientHttpUrls }: Config): string[] {
+function clientUrlsOf({ listenClientUrls, listenClientHttpUrls }: ClientUrls): string[] {
   return [...listenClientUrls, ...listenClientHttpUrls];
 }
 

@@ -51,6 +51,8 @@ export interface MemberHost<Mode extends MemberMode> {
   openLog(wal: WalLevelDeps, options: WalLevelOptions): Promise<WalLevel>;
   /** Rejects if the directory must not be used with these ids. The log has not been changed or created yet. */
   checkIds?(ids: Pick<StoredIdentity, 'clusterId' | 'memberId'>): Promise<void>;
+  /** Called before the log of a new member is created, so that what it stores is there at every later start. */
+  beforeNewLog?(plan: MemberPlan): Promise<void>;
   /** Opens the state, and checks that it belongs to the log. */
   openState(log: OpenedLog): Promise<Mode['member']['state']>;
   nodeSettings(state: Mode['member']['state']): NodeSettings;

@@ -79,6 +79,7 @@ async function start<Mode extends MemberMode>(
     },
   };
   if (plan !== null) await host.checkIds?.(plan);
+  if (plan !== null) await host.beforeNewLog?.(plan);
   const created = plan && (await createLog(machine, wal, host.logOptions, plan));
   const log = created?.log ?? (await host.openLog(wal, host.logOptions));
   let close = (): Promise<unknown> => closeLog(log);

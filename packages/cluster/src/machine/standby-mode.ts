@@ -77,6 +77,9 @@ async function openLoop(
   await writeAddresses(dataDir, { present: peerUrls, former: [] }, disk);
   const own: StandbyMachine = {
     ...description,
+    get clientUrls() {
+      return description.clientUrls;
+    },
     hasDynamicAddresses,
     formerIds: await formerMemberIds(dataDir, disk),
     keptData: () => loop.cluster && setAside.missingFrom(loop.cluster),

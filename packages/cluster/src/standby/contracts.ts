@@ -5,6 +5,7 @@ import type { ClusterReport } from '../records/member-view.js';
 export interface StandbyMachine {
   readonly name: string;
   readonly peerUrls: readonly string[];
+  /** It is read for each report. */
   readonly clientUrls: readonly string[];
   readonly zone: string;
   readonly standbyOnly: boolean;

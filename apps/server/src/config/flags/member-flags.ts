@@ -27,7 +27,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       kind: 'urls',
       value: 'urls',
       indirect: true,
-      help: `where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH and unixs://PATH: a unix socket (default: http://localhost:${CLIENT_PORT}; with --join, this machine's address, and https if it has a certificate)`,
+      help: `where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH and unixs://PATH: a unix socket (default: http://localhost:${CLIENT_PORT}; with --join, this machine's address if a voter serves other hosts, and https if it has a certificate)`,
     },
     {
       name: 'listen-client-http-urls',
