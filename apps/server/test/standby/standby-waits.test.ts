@@ -23,7 +23,8 @@ it('a standby that finds no cluster says so once and is not ready, until it has 
   expect(joined).toBe(false);
   await first.start();
   await standby.server.joined;
-  expect((await fetch(`${metricsUrl}/readyz`)).status).toBe(200);
+  // It may have registered before the new leader published its client URL.
+  await expect.poll(async () => (await fetch(`${metricsUrl}/readyz`)).status, { timeout: 15_000 }).toBe(200);
   expect(standby.log.filter((line) => line === reason)).toHaveLength(1);
   expect(standby.log).toContain('registered as a standby');
 }, 30_000);
