@@ -26,6 +26,7 @@ import { bumpRevision } from './bump-revision.js';
 import { checkLog } from './check-log.js';
 import { ConfigError, throwAsConfigError } from './config-error.js';
 import { findStoppedMember, refuseEtcdDirectory } from './data-directory.js';
+import { OutvotedState } from './outvoted-state.js';
 import { ORIGINALS, openSurvivorState, type RecoveryMode, type SurvivorState } from './survivor-state.js';
 
 export interface Survivor extends ForcedCluster {
@@ -82,6 +83,7 @@ export async function inspectRecovery(dataDir: string, { mode }: Pick<RecoveryOp
   if (report.identityFault !== null) {
     throw new ConfigError(`it is not known which member the log in ${dataDir} is of: ${report.identityFault}`);
   }
+  await refuseOutvoted(dataDir);
   const { forced, revision, isMigrating, losses, backups, record } = await rehearseRecovery(dataDir, {
     ...survivorHost(mode),
     finish: async (forced, log, opened) => {
@@ -146,6 +148,7 @@ export async function recover(
 ): Promise<ForcedCluster & { readonly raisedRevision?: number }> {
   const { mode, inspected, ...raise } = options;
   await refuseEtcdDirectory(ownerOfArchive(dataDir) ?? dataDir);
+  await refuseOutvoted(dataDir);
   return recoverMember(dataDir, {
     ...survivorHost(mode),
     finish: async (forced, log, opened) => {
@@ -158,6 +161,11 @@ export async function recover(
       return raisedRevision === revision ? forced : { ...forced, raisedRevision };
     },
   }).catch(throwAsConfigError);
+}
+
+function refuseOutvoted(dataDir: string): Promise<void> {
+  const directory = ownerOfArchive(dataDir) === null ? dataDirectoryOf(dataDir) : partsOf(dataDir);
+  return new OutvotedState(systemDisk, directory).refuseRecovery();
 }
 
 function survivorHost(mode: RecoveryMode) {

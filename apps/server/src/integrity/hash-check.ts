@@ -4,12 +4,12 @@
  * state meanwhile. Other differences are only reported.
  */
 import { namedMember, repeat } from '@understudy/cluster/internal/machine';
+import type { OutvotedState } from '@understudy/data-dir/internal';
 import { type Problem, problemOf } from '@understudy/membership';
 import { BackupService } from '@understudy/protocol';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { RepairStatus } from '../member/findings.js';
 import type { Member } from '../member/member.js';
-import type { OutvotedState } from '../member/outvoted-state.js';
 import { compareHashes, type HashRound } from './hash-round.js';
 
 const TICK_MS = 250;

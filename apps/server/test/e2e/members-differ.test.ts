@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Client } from '@understudy/client';
 import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
+import { inspectSurvivor, recoverSurvivor } from '@understudy/data-dir';
+import { OutvotedState } from '@understudy/data-dir/internal';
 import { systemDisk } from '@understudy/store';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
-import { OutvotedState } from '../../src/member/outvoted-state.js';
 import { base64, jsonCall } from '../json-call.js';
 import { tamper } from './tamper.js';
 
@@ -63,6 +64,10 @@ it('an outvoted member keeps its state aside, gets a new one, and asks for a ful
   // It has kept its vote.
   await others[0]?.process.stop();
   await waitUntil('a write succeeds', () => client.put('after', 'yes'));
+
+  // The state that it keeps aside forbids no recovery.
+  await odd.process.stop();
+  await expect(inspectSurvivor(odd.dataDir)).resolves.toMatchObject({ damage: null });
 });
 
 it('without a majority the status says so, and nothing is replaced until there is one', LIMIT, async () => {
@@ -82,12 +87,12 @@ it('without a majority the status says so, and nothing is replaced until there i
   await waitUntil('the problem ends', async () => (await problemsOf(client)).length === 0);
 });
 
-it('the verdict outlasts a restart, and ends when the member agrees with a majority', LIMIT, async () => {
+it('the verdict outlasts a restart, forbids a recovery, and ends when the member agrees again', LIMIT, async () => {
   const { cluster, odd, others } = await begin(3);
-  const { body } = await jsonCall(odd.clientUrl, '/v3/maintenance/status', {});
-  const clusterId = Number((body['header'] as { cluster_id: string }).cluster_id);
   await Promise.all(cluster.members.map(({ process }) => process.stop()));
-  await new OutvotedState(systemDisk, dataDirectoryOf(odd.dataDir), clusterId).mark();
+  await new OutvotedState(systemDisk, dataDirectoryOf(odd.dataDir)).mark();
+  for (const attempt of [inspectSurvivor, recoverSurvivor])
+    await expect(attempt(odd.dataDir)).rejects.toThrow(/a majority of the voters had other keys.*delete .*OUTVOTED/);
   odd.process.start();
   await waitUntil('it says why it is not ready', async () =>
     (await (await fetch(`${odd.clientUrl}/readyz?verbose`)).text()).includes('STATE CORRUPT'),

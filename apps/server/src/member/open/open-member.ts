@@ -11,6 +11,7 @@ import {
 import { findCluster } from '@understudy/cluster/internal/peers';
 import { type ClusterReport, formatId, hasLeft } from '@understudy/cluster/internal/tables';
 import { Ballast, ConfigError, explainDiskFull, openExistingLog, openState } from '@understudy/data-dir';
+import { OutvotedState } from '@understudy/data-dir/internal';
 import type { RaftNode, RaftNodeOptions } from '@understudy/raft-node';
 import { closeWith, pathOf, rawHttpResponse } from '@understudy/rpc-server';
 import { type ApplyResult, type ReplicatedState, StateDirectory } from '@understudy/state-machine';
@@ -28,7 +29,6 @@ import type { Logger } from '../../telemetry/logger.js';
 import { PeerTimings } from '../../telemetry/peer-timings.js';
 import { versionReport } from '../../version.js';
 import { clusterVersion } from '../api-version.js';
-import { OutvotedState } from '../outvoted-state.js';
 import { forceByFlag } from './force-by-flag.js';
 import { logBounds } from './log-bounds.js';
 import { checkRestoredAlone } from './restored-alone.js';
@@ -114,7 +114,7 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
       const state = await openState(place, config, opened);
       try {
         checkRestoredAlone({ ...opened, state }, config, logger);
-        outvotedState = new OutvotedState(disk, directory, opened.log.identity.clusterId);
+        outvotedState = new OutvotedState(disk, directory);
         state.setOutvoted(config.hashCheckIntervalMs > 0 && (await outvotedState.isMarked('in-use')));
         return state;
       } catch (error) {

@@ -3,9 +3,8 @@
  * The replacement renames that folder, so the mark moves with it, and then says that the replacement is not checked yet.
  */
 import { join } from 'node:path';
-import { formatId } from '@understudy/cluster/internal/tables';
 import type { Disk } from '@understudy/store';
-import { readText } from '@understudy/store/internal';
+import { ConfigError } from './config-error.js';
 
 const MARK = 'OUTVOTED';
 
@@ -14,26 +13,31 @@ export class OutvotedState {
   readonly keptAt: string;
   readonly #disk: Disk;
   readonly #inUseAt: string;
-  /** The content of the mark. A recovery changes the cluster id, and so ends the verdict. */
-  readonly #cluster: string;
 
-  constructor(disk: Disk, directory: Record<'member' | 'state', string>, clusterId: number) {
+  constructor(disk: Disk, directory: Record<'member' | 'state', string>) {
     this.keptAt = join(directory.member, 'outvoted-state');
     this.#disk = disk;
     this.#inUseAt = directory.state;
-    this.#cluster = formatId(clusterId);
   }
 
   async isMarked(which: 'in-use' | 'kept'): Promise<boolean> {
-    return (await readText(this.#markOf(which), this.#disk)) === this.#cluster;
+    return (await this.#disk.read(this.#markOf(which))) !== null;
   }
 
   mark(): Promise<void> {
-    return this.#disk.write(this.#markOf('in-use'), this.#cluster, { sync: true });
+    return this.#disk.write(this.#markOf('in-use'), '', { sync: true });
   }
 
   unmark(which: 'in-use' | 'kept'): Promise<void> {
     return this.#disk.remove(this.#markOf(which));
+  }
+
+  /** Throws ConfigError if the state is marked. A cluster of one has no majority that could correct it. */
+  async refuseRecovery(): Promise<void> {
+    if (!(await this.isMarked('in-use'))) return;
+    throw new ConfigError(
+      `a majority of the voters had other keys than this member, so nothing was changed. Recover another member, or restore a backup. To go on with these keys anyway, delete ${this.#markOf('in-use')}`,
+    );
   }
 
   /** The state must be closed. The next start finds none, and asks the leader for a snapshot. */
