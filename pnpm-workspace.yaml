@@ -4,27 +4,26 @@ packages:
   - tools/*
   - examples/*
 
-# One version of each shared dependency. The pins run on Node 20.19; the newest majors of tsup, vitest, commander
-# and changesets want Node 22, and tools that parse TypeScript need the API of version 5.
+# One version of each shared dependency. Tools that parse TypeScript need the API of version 6, so `typescript` is
+# not the compiler: that is `typescript-7` in package.json.
 catalog:
   '@types/ws': 8.18.2
-  commander: 14.0.3
-  fast-check: 4.10.2
+  commander: 15.1.0
+  fast-check: 5.0.1
   level: 10.0.0
   protobufjs: 8.8.1
-  tsx: 4.23.15
-  typescript: 5.9.3
-  vitest: 4.1.12
+  tsx: 4.23.18
+  typescript: 6.0.3
+  vitest: 5.1.2
   ws: ^8.23.4
 
 engineStrict: true
+# bootstrap.mjs installs. An install by `pnpm run` would change node_modules under running tests and builds.
+verifyDepsBeforeRun: false
 # The tests of raft-node use the transport and the log that implement its contracts. No build waits for another.
 ignoreWorkspaceCycles: true
 allowBuilds:
   classic-level: true
   esbuild: true
+  pnpm: false
   protobufjs: false
-
-# Who has this repository as a dependency from git builds it by a pnpm of another version, which is not to fetch ours: version
-# 10 reads this line, later ones `devEngines` of package.json.
-managePackageManagerVersions: false

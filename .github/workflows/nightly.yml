@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/set-up
         with:
-          node: '24'
+          node: '26'
           cache: ci
       - run: .ci/as-root .ci/run
       - run: .ci/check-skips
@@ -67,7 +67,7 @@ jobs:
           - robustness
           - clients
           - programs
-          - newest-node
+          - other-nodes
           - operations
     env:
       PART: ${{ matrix.part }}
@@ -79,7 +79,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/set-up
         with:
-          node: '24'
+          node: '26'
           cache: ${{ matrix.part }}
       - name: Install etcd
         run: bash .ci/install-etcd >> "$GITHUB_PATH"

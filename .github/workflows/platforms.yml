@@ -32,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
       - name: Install, build, and test the locks
         run: npm test -- tool-command level-lock
       - name: Start, put, snapshot, restore and recover

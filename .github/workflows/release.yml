@@ -33,7 +33,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
       - name: Build, and check the packages as they are published
         run: npm run check:publish
       - id: changesets
@@ -67,7 +67,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
       - run: npm run build
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3

@@ -1,6 +1,6 @@
 # npm pack --pack-destination deploy/container && docker build --tag localhost/understudy deploy/container
 # The image has Node, the libraries that Node links to, and the two commands. See docs/containers.md.
-ARG NODE_IMAGE=docker.io/library/node:24-slim
+ARG NODE_IMAGE=docker.io/library/node:26-slim
 ARG VERSION=0.2.0
 
 FROM ${NODE_IMAGE} AS build
@@ -28,7 +28,7 @@ COPY --from=build /image /
 # A new volume takes its owner from this folder.
 COPY --from=build --chown=65532:65532 /volume/understudy /var/lib/understudy
 ENV PATH=/usr/local/bin
-# Node 24 would give new objects more room, which makes a busy member larger.
+# Node would give new objects more room, which makes a busy member larger.
 ENV NODE_OPTIONS=--max-semi-space-size=16
 # Otherwise each thread keeps unused memory of its own.
 ENV MALLOC_ARENA_MAX=1

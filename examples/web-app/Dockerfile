@@ -1,4 +1,4 @@
-FROM docker.io/library/node:24-slim
+FROM docker.io/library/node:26-slim
 WORKDIR /app
 COPY vendor vendor
 RUN echo '{ "type": "module" }' > package.json && npm install --no-audit --no-fund ./vendor/*-0.2.0.tgz

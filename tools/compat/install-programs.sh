@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs the programs that the tests of deploy/, of hosts and of applications need. For Debian and Ubuntu, as root. It prints one
-# folder, which belongs into PATH. Go 1.26 is not among them: install it from go.dev.
+# folder, which belongs into PATH. Go 1.27 is not among them: install it from go.dev.
 set -eu
 exec 3>&1 >&2
 

@@ -1,7 +1,7 @@
 // Vitest runs this file before each test file.
 import { statSync } from 'node:fs';
 import { failPendingExpectations, testSeed } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach } from 'vitest';
 import './src/worker-setup.js';
 

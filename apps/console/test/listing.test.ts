@@ -1,7 +1,7 @@
 /** The pages of keys and folders, against a plain list. */
 import { KeyValue, prefixEnd, type RangeOptions } from '@understudy/client';
 import { PermissionType } from '@understudy/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listKeys } from '../src/keys/listing.js';
 import { accessOf } from '../src/keys/spans.js';
@@ -37,13 +37,13 @@ function readable(prefixes: readonly string[]) {
 it('the pages have each readable key or its folder once, in order', async () => {
   const keyLists = fc.uniqueArray(word(1, 5), { maxLength: 400, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(keyLists, fc.array(word(0, 2)), word(0, 1), fc.boolean(), async (keys, granted, prefix, flat) => {
+    fc.property(keyLists, fc.array(word(0, 2)), word(0, 1), fc.boolean(), async (keys, granted, prefix, flat) => {
       const isAllowed = (key: string): boolean => granted.some((start) => key.startsWith(start));
       const visible = keys.sort().filter((key) => key.startsWith(prefix) && isAllowed(key));
       const rowOf = (key: string): string => key.slice(0, (!flat && key.indexOf('/', prefix.length) + 1) || undefined);
       const request = { readable: readable(granted), prefix: bytes(prefix), flat };
       const listed: string[] = [];
-      for (let start: Uint8Array | null = bytes(''); start !== null; ) {
+      for (let start: Uint8Array | null = bytes(''); start !== null;) {
         const { rows, next, total } = await listKeys(storeOf(keys, isAllowed), { ...request, start });
         expect(total).toBe(visible.length);
         listed.push(...rows.flatMap((row) => Array(row.kind === 'key' ? 1 : row.keys).fill(text(row.path))));

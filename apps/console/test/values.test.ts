@@ -1,5 +1,5 @@
 /** How the bytes of keys and values are shown and edited. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { escapeBytes, fromHex, unescapeBytes } from '../src/keys/byte-escapes.js';
 import { bytesOf, draftOf } from '../src/keys/draft.js';
@@ -31,9 +31,9 @@ const awkward = fc
   .array(fc.oneof(fc.constantFrom(...PIECES), fc.array(fc.nat(255), { maxLength: 4 })))
   .map((pieces) => Uint8Array.from(pieces.flat()));
 
-it('a spelt key is one visible line, and reads back as the same bytes', () => {
+it('a spelt key is one visible line, and reads back as the same bytes', async () => {
   expect(escapeBytes(Uint8Array.of(...utf8('C:\\tmp/é\u202e\n'), 0xff))).toBe('C:\\tmp/é\\xe2\\x80\\xae\\x0a\\xff');
-  fc.assert(
+  await fc.assert(
     fc.property(awkward, (bytes) => {
       expect(escapeBytes(bytes)).not.toMatch(/\p{Cc}/u);
       expect(unescapeBytes(escapeBytes(bytes))).toEqual(bytes);
@@ -42,8 +42,8 @@ it('a spelt key is one visible line, and reads back as the same bytes', () => {
   );
 });
 
-it.each(['text', 'escaped', 'hex'] as const)('a value survives a text field as %s', (notation) => {
-  fc.assert(
+it.each(['text', 'escaped', 'hex'] as const)('a value survives a text field as %s', async (notation) => {
+  await fc.assert(
     fc.property(awkward, (bytes) => {
       const draft = draftOf(bytes, notation);
       const typed = draft.notation === 'file' ? draft : { ...draft, text: draft.text.replace(/\r\n?/g, '\n') };
@@ -105,8 +105,8 @@ it('a Kubernetes object shows its kind and its fields', () => {
   expect(formatsOf(value.subarray(0, -1))[0]).toBe('hex');
 });
 
-it('any bytes can be shown in each format that is offered', () => {
-  fc.assert(
+it('any bytes can be shown in each format that is offered', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom([], MAGIC, [0x7b]), awkward, (start, rest) => {
       const value = Uint8Array.of(...start, ...rest, 0x2e);
       for (const format of formatsOf(value)) expect(shown(value, format, 100)).not.toBe('');

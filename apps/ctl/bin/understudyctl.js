@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import module from 'node:module';
 
-// From Node 22 on, compiled code is kept from one start to the next, among the system's temporary files.
-module.enableCompileCache?.();
+// Compiled code is kept from one start to the next, among the system's temporary files.
+module.enableCompileCache();
 
 await import('../dist/main.js');

@@ -1,6 +1,6 @@
 // Which cluster each endpoint of `status` belongs to. Two clusters with one CA both look healthy from the inside.
 import { type Problem, problemOf } from '@understudy/membership';
-import { atMost, deferred } from '@understudy/waiting';
+import { atMost } from '@understudy/waiting';
 import { endpointAt, LOCAL_ENDPOINT } from './cluster-dir/connection.js';
 import { clientFor, type GlobalFlags } from './global-flags.js';
 import { hexId } from './output/byte-text.js';
@@ -40,7 +40,7 @@ export async function identifyClusters(flags: GlobalFlags): Promise<Identified> 
 /** Has only the endpoints that answer. */
 async function clusterIdsAt(endpoints: readonly string[], flags: GlobalFlags): Promise<ReadonlyMap<string, string>> {
   const ids = new Map<string, string>();
-  const first = deferred<void>();
+  const first = Promise.withResolvers<void>();
   const timeoutMs = Math.min(flags.dialTimeoutMs, flags.commandTimeoutMs);
   // A client stays with the first cluster that it meets, so each endpoint gets its own. A login would need a quorum.
   const clients = endpoints.map((endpoint) => ({

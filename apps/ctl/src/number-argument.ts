@@ -6,8 +6,7 @@ import { badArgs, CtlError, ExitCode } from './exit-code.js';
 const MAX_INT64 = (1n << 63n) - 1n;
 
 export type ParsedNumber =
-  | { readonly ok: true; readonly value: bigint }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly value: bigint } | { readonly ok: false; readonly reason: string };
 
 /** A signed 64-bit integer in decimal or hexadecimal, without a prefix. */
 export function parseInt64(text: string, base: 10 | 16): ParsedNumber {

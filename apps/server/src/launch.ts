@@ -11,8 +11,6 @@ import { onStopSignal } from './process/stop-signals.js';
 loadBuiltinModules();
 const memory = processMemory();
 for (const flag of heapFlags(memoryLimitOf(memory), memory.options)) setFlagsFromString(flag);
-// The default of Node 24. Earlier versions have 8 KiB, and call the allocator for every other value of 3 kB.
-Buffer.poolSize = Math.max(Buffer.poolSize, 64 * 1024);
 
 const bundle = fileURLToPath(new URL('./server.cjs', import.meta.url));
 const { exports, saveCode } = loadWithCodeCache<typeof Program>(bundle, codeCacheFolder(process.env));

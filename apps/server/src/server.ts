@@ -5,7 +5,6 @@ import type { ReplicaSet } from '@understudy/cluster/internal/ladder';
 import { type Machine, runMachine } from '@understudy/cluster/internal/machine';
 import { formatId } from '@understudy/cluster/internal/tables';
 import { Ballast, ConfigError, DiskFullError, explainDiskFull } from '@understudy/data-dir';
-import { deferred } from '@understudy/waiting';
 import type { FirstStart } from './bootstrap/first-start.js';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
@@ -49,9 +48,9 @@ export class Server {
   readonly #attachments: readonly Attachment[];
   /** Discovery adds the addresses that it finds. */
   #config: Config;
-  readonly #joined = deferred<void>();
+  readonly #joined = Promise.withResolvers<void>();
   readonly joined = this.#joined.promise;
-  readonly #end = deferred<ServerEnd>();
+  readonly #end = Promise.withResolvers<ServerEnd>();
   readonly ended = this.#end.promise;
 
   /** Resolves when the first mode is open. If that fails, only the ports are left open. */

@@ -1,16 +1,16 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prefixEnd, toWireRange } from '../src/kv/key-range.js';
 
 describe('prefixEnd', () => {
-  it('ends right after the last key with the prefix', () => {
+  it('ends right after the last key with the prefix', async () => {
     const inRange = (key: Uint8Array, prefix: Uint8Array): boolean => {
       const end = prefixEnd(prefix);
       const open = end.length === 1 && end[0] === 0;
       return Buffer.compare(key, prefix) >= 0 && (open || Buffer.compare(key, end) < 0);
     };
     const bytes = fc.uint8Array({ minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, bytes, (prefix, key) => {
         const hasPrefix = Buffer.compare(key.subarray(0, prefix.length), prefix) === 0;
         return inRange(key, prefix) === hasPrefix;

@@ -2,7 +2,6 @@ import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { deferred } from '@understudy/waiting';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { CallChannel, type ServedChannel, serveCalls } from '../src/channel/call-channel.js';
@@ -68,7 +67,7 @@ it('a caller tries each of its secrets, and a member accepts each of its own', a
 it('neither side waits for the end of a large frame before the handshake', async () => {
   const beginFrame = (socket: WebSocket): void =>
     socket.on('error', () => undefined).send(Buffer.alloc(2000), { fin: false });
-  const accepted = deferred<ServedChannel<string>>();
+  const accepted = Promise.withResolvers<ServedChannel<string>>();
   const caller = new WebSocket(await listen((upgrade) => Channel.accept(upgrade, [SECRET], accepted.resolve)));
   caller.on('open', () => beginFrame(caller));
   expect(await (await accepted.promise).closed).toBe('the handshake is invalid');
@@ -96,7 +95,7 @@ it('the outcome is unknown if the result cannot be sent', async () => {
 });
 
 it('a retired connection ends a call that is never answered', async () => {
-  const arrived = deferred<void>();
+  const arrived = Promise.withResolvers<void>();
   const url = await member(() => new Promise(() => arrived.resolve()));
   const channel = new CallChannel(url, [SECRET], PLAIN_DIAL);
   const ended = expect(channel.call(CALL, undefined)).rejects.toMatchObject({
@@ -158,7 +157,7 @@ describe('a raw socket', () => {
 
   /** Resolves when the member has sent its challenge. */
   async function dial() {
-    const accepted = deferred<Channel<object, object>>();
+    const accepted = Promise.withResolvers<Channel<object, object>>();
     const url = await listen((upgrade) => Channel.accept(upgrade, [SECRET], accepted.resolve));
     const socket = new WebSocket(url, { autoPong: false }).on('error', () => undefined);
     onTestFinished(() => socket.terminate());

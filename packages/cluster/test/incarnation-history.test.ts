@@ -2,7 +2,7 @@
 // wherever something was seen of what it forgot.
 
 import type { PeerHello } from '@understudy/transport-ws';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Acknowledged } from '../src/identity/identity.js';
 import { IncarnationHistory } from '../src/peers/incarnation-history.js';
@@ -137,8 +137,8 @@ class History {
   }
 }
 
-it('a member that lost nothing is never refused, whatever happens to both members', () => {
-  fc.assert(
+it('a member that lost nothing is never refused, whatever happens to both members', async () => {
+  await fc.assert(
     fc.property(fc.array(steps, { maxLength: 60 }), (all) => {
       const history = new History();
       for (const step of all) {
@@ -150,9 +150,9 @@ it('a member that lost nothing is never refused, whatever happens to both member
   );
 });
 
-it('a copy that is put back is detected if a later incarnation was admitted or published', () => {
+it('a copy that is put back is detected if a later incarnation was admitted or published', async () => {
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(steps, { minLength: 2, maxLength: 40 }), fc.nat(), (all, at) => {
       const history = new History();
       let copy = history.disk;
@@ -176,8 +176,8 @@ it('a copy that is put back is detected if a later incarnation was admitted or p
   expect(found).toBeGreaterThan(200);
 });
 
-it('a copy of an incarnation that went on is detected by the leader to which it acknowledged more', () => {
-  fc.assert(
+it('a copy of an incarnation that went on is detected by the leader to which it acknowledged more', async () => {
+  await fc.assert(
     fc.property(
       fc.array(steps, { maxLength: 20 }),
       fc.integer({ min: 1, max: 9 }),

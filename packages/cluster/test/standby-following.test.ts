@@ -1,6 +1,5 @@
 /** A standby's loop, link and watches together, on a fake clock. The test plays the members. */
 import { PassThrough } from 'node:stream';
-import { deferred } from '@understudy/waiting';
 import { expect, it, onTestFinished } from 'vitest';
 import type { StandbyInfo } from '../src/directory/standby-info.js';
 import { proofOf } from '../src/peers/secret-proof.js';
@@ -37,7 +36,7 @@ async function standBy(reports = [ledBy(1)], machine: Partial<StandbyMachine> = 
   const world = { reports, saved: [] as StandbyInfo[], disk: Promise.resolve() };
   const connect: ConnectToMember = (url) => {
     const stream = { url, reports: [] as StandbyReport[], instructions: new PassThrough({ objectMode: true }) };
-    const closed = deferred<string>();
+    const closed = Promise.withResolvers<string>();
     streams.push(stream);
     return {
       stream: Object.assign(stream.instructions, {
@@ -130,7 +129,7 @@ it('a standby proves all its secrets', async () => {
 
 it('a clone reports its new registration only when that is durable', async () => {
   const { loop, world, say, lastReportTo } = await standBy();
-  const written = deferred<void>();
+  const written = Promise.withResolvers<void>();
   world.disk = written.promise;
   await say(1, { removal: { reason: 'duplicate', text: 'a copy' } });
   expect(lastReportTo(1)).toBeUndefined();

@@ -1,7 +1,6 @@
 /** Which answers keep a restarting member from voting, and how its votes wait for them. */
 
 import type { Transport, TransportHandlers } from '@understudy/raft-node';
-import { deferred } from '@understudy/waiting';
 import { describe, expect, it } from 'vitest';
 import { holdVotes } from '../src/member/identity/held-votes.js';
 import type { Answer } from '../src/peers/discovery.js';
@@ -78,7 +77,7 @@ describe('a restarting member', () => {
 
 describe('held votes', () => {
   function connect(isNeeded = true) {
-    const verdict = deferred<boolean>();
+    const verdict = Promise.withResolvers<boolean>();
     const received: string[] = [];
     const started: TransportHandlers[] = [];
     const inner = { start: (handlers: TransportHandlers) => void started.push(handlers) } as Transport;

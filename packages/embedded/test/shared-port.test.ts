@@ -56,7 +56,8 @@ it('one port leads to both sides of the server, and nothing on it is plain text'
   const seen: Buffer[] = [];
   const tap = createServer((from) => {
     const to = connect(port, host);
-    for (const socket of [from, to]) socket.on('data', (bytes) => seen.push(bytes)).on('error', () => undefined);
+    for (const socket of [from, to])
+      socket.on('data', (bytes: Buffer) => seen.push(bytes)).on('error', () => undefined);
     from.pipe(to).pipe(from);
   });
   servers.push(tap);

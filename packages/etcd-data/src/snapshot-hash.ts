@@ -23,7 +23,7 @@ export async function checkHash(file: FileHandle, fileBytes: number, onProgress?
 export async function hashOf(file: FileHandle, bytes: number, onProgress?: OnProgress): Promise<Buffer> {
   const hash = createHash('sha256');
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-  for (let at = 0; at < bytes; ) {
+  for (let at = 0; at < bytes;) {
     const { bytesRead } = await file.read(chunk, 0, Math.min(CHUNK_BYTES, bytes - at), at);
     if (bytesRead === 0) throw damaged(`it ends after ${at} of ${bytes} bytes`);
     hash.update(chunk.subarray(0, bytesRead));

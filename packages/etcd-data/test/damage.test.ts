@@ -1,7 +1,7 @@
 /** Seeded damage to a snapshot. TEST_SEED chooses other damage. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EtcdDataError } from '../src/index.js';
 import { type Content, read, sample, scratch, textOf, write } from './samples.js';
@@ -49,7 +49,7 @@ function readOrRefuse(file: string, checkHash: boolean): Promise<Content | null>
 
 test('every damage to a snapshot is refused', async () => {
   const { file, bytes } = await intact();
-  const property = fc.asyncProperty(harms(bytes.length), async (harm) => {
+  const property = fc.property(harms(bytes.length), async (harm) => {
     const harmed = harm(bytes);
     writeFileSync(file, harmed);
     expect((await readOrRefuse(file, true)) === null).toBe(!harmed.equals(bytes));
@@ -63,7 +63,7 @@ test('without the hash, damage is named or leaves every revision in its place', 
   // If that leaf takes the place of the root, the file is a valid one of an earlier revision.
   const firstLeaf = positions(sample(3));
   let refused = 0;
-  const property = fc.asyncProperty(fc.array(harms(bytes.length), { minLength: 1, maxLength: 2 }), async (list) => {
+  const property = fc.property(fc.array(harms(bytes.length), { minLength: 1, maxLength: 2 }), async (list) => {
     writeFileSync(
       file,
       list.reduce((all, harm) => harm(all), bytes),

@@ -1,6 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EtcdDataError, isEtcdData } from '../src/index.js';
 import { encodeIntegers } from '../src/schema/protobuf-fields.js';
@@ -102,7 +102,7 @@ test('a damaged WAL gets an error of this package, or none', async () => {
   const folder = await member([]);
   const place = fc.nat(wal.length - 1);
   let refused = 0;
-  const property = fc.asyncProperty(place, fc.nat(255), fc.option(place), async (at, byte, length) => {
+  const property = fc.property(place, fc.nat(255), fc.option(place), async (at, byte, length) => {
     await writeFile(join(folder, WAL), wal.with(at, byte).subarray(0, length ?? wal.length));
     await read(folder).catch((error) => {
       expect(error).toBeInstanceOf(EtcdDataError);

@@ -92,7 +92,7 @@ describe('a zone that fails and returns', () => {
     const run = { cluster: clusterOf(inZones('abcacc'), 3, 'standbys'), nowMs: NOW_MS };
     const pass = (downZone: string): number => {
       let swaps = 0;
-      for (const endMs = run.nowMs + minutes * MINUTE_MS; run.nowMs < endMs; ) swaps += step(run, downZone);
+      for (const endMs = run.nowMs + minutes * MINUTE_MS; run.nowMs < endMs;) swaps += step(run, downZone);
       return swaps;
     };
     const swaps = Array.from({ length: 12 }, () => pass('c') + pass('none'));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   formatDuration,
@@ -78,16 +78,16 @@ describe('policy settings', () => {
 });
 
 describe('durations', () => {
-  it('round-trip through their text form', () => {
-    fc.assert(
+  it('round-trip through their text form', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: 30 * 24 * 3_600_000 }), (durationMs) => {
         expect(parseDuration(formatDuration(durationMs))).toBe(durationMs);
       }),
     );
   });
 
-  it('parse from any text to whole milliseconds or undefined', () => {
-    fc.assert(
+  it('parse from any text to whole milliseconds or undefined', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.stringMatching(/^[0-9hms.]{0,12}$/)), (text) => {
         const parsed = parseDuration(text);
         if (parsed !== undefined) expect(Number.isSafeInteger(parsed) && parsed >= 0).toBe(true);

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IntervalTree } from '../src/collections/interval-tree.js';
 
 const letter = fc.constantFrom(...'abcdefghij');
 
-test('a lookup returns exactly the intervals that contain the key, after any additions and removals', () => {
+test('a lookup returns exactly the intervals that contain the key, after any additions and removals', async () => {
   const change = fc.record({ from: letter, to: letter, item: fc.nat(5), remove: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 150, size: 'max' }), (changes) => {
       const tree = new IntervalTree<string>();
       const model = new Set<string>();

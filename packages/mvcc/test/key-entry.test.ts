@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyEntry } from '../src/key-index/key-entry.js';
 import { KeyTable } from '../src/key-index/key-table.js';
@@ -28,9 +28,9 @@ test.each([
   expect(entryOf(revisions).countDroppedBy(revision)).toBe(dropped);
 });
 
-test('a version is found at every revision, before and after old ones are dropped', () => {
+test('a version is found at every revision, before and after old ones are dropped', async () => {
   const revisions = fc.uniqueArray(fc.integer({ min: 2, max: 200 }), { minLength: 1, maxLength: 60, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(revisions, fc.nat(220), fc.nat(59), (unsorted, at, drop) => {
       let expected = unsorted.sort((a, b) => a - b);
       const entry = entryOf(expected);

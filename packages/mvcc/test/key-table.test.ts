@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { END_OF_KEYS } from '../src/contracts/key-bytes.js';
 import { MAX_ROWS } from '../src/key-index/key-page.js';
 import { KeyTable } from '../src/key-index/key-table.js';
 
-test('a search finds the place of a key among others with common prefixes, in byte order', () => {
+test('a search finds the place of a key among others with common prefixes, in byte order', async () => {
   const key = fc.string({ unit: fc.constantFrom('\0', 'a', '\xff'), maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(key, { maxLength: 64, size: 'max' }), key, (keys, other) => {
       const table = new KeyTable();
       const ids = keys.sort().map((each) => table.add(each).id);

@@ -1,5 +1,5 @@
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { KeyCursor } from '../src/key-index/key-cursor.js';
 import type { KeyEntry } from '../src/key-index/key-entry.js';
@@ -46,9 +46,9 @@ function expectSame(tree: KeyTree, model: Map<string, boolean>, from: string, to
   for (let rank = 0; rank < alive.length; rank += 7) expect(tree.liveKeyAt(rank)).toBe(alive[rank]);
 }
 
-test('after any insertions, deaths and removals, the tree is ordered and its counts are correct', () => {
+test('after any insertions, deaths and removals, the tree is ordered and its counts are correct', async () => {
   const step = fc.nat(1_500);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1_000, maxLength: 4_000, size: 'max' }), step, step, (steps, a, b) => {
       const { tree, model } = grow(steps);
       expectSame(tree, model, String(Math.min(a, b)).padStart(4, '0'), String(Math.max(a, b)).padStart(4, '0'));
@@ -111,14 +111,14 @@ function countInSteps(tree: KeyTree, revision: number, from: string, to: string)
 
 const nameOf = (number: number): string => String(number).padStart(5, '0');
 
-test('the count at an earlier revision stays correct while leaves are split and merged', () => {
+test('the count at an earlier revision stays correct while leaves are split and merged', async () => {
   const round = fc.record({
     first: fc.nat(9_000),
     keys: fc.nat(4_000),
     stride: fc.constantFrom(1, 2, 7),
     from: fc.nat(5_000),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(round, { minLength: 6, maxLength: 10 }), (rounds) => {
       const tree = new KeyTree();
       const deletedAt = new Map<string, number>();

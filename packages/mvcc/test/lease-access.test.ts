@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PermissionType } from '../src/index.js';
 import { bytes, deleteOf, fresh, putOf } from './harness.js';
@@ -14,7 +14,7 @@ const step = fc.oneof(
 
 test('a user may access a lease exactly if it may access each key, whatever was checked before', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 30, size: 'max' }), async (steps) => {
       const { mvcc } = await fresh();
       const { auth } = mvcc;
       const grant = (key: string, permType: number): unknown =>

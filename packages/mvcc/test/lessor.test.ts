@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { Lease } from '../src/key-index/lease-table.js';
 import { LeaseHeap } from '../src/leases/lease-heap.js';
@@ -112,8 +112,8 @@ test('a promotion spreads leases that would all expire in one second, and never 
   expect(mvcc.lessor.expired(12_000, 100)).toHaveLength(100);
 });
 
-test('the heap returns the earliest lease first', () => {
-  fc.assert(
+test('the heap returns the earliest lease first', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(1_000), { maxLength: 200, size: 'max' }), (times) => {
       const heap = new LeaseHeap();
       times.forEach((time, i) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LongChange, type Mvcc, type Watch } from '../src/index.js';
 import {
@@ -39,7 +39,7 @@ test('every watch gets all its events once and in order, whatever happens betwee
   const between = fc.array(happening, { minLength: 10, maxLength: 20 });
   const story = fc.array(fc.record({ change, between }), { minLength: 2, maxLength: 5 });
   await fc.assert(
-    fc.asyncProperty(story, async (chapters) => {
+    fc.property(story, async (chapters) => {
       const { mvcc, store } = await fresh();
       const watching = [begin(mvcc, 1, 0)];
       const happen = async (one: typeof happening extends fc.Arbitrary<infer T> ? T : never, whole: boolean) => {

@@ -1,6 +1,6 @@
 import { MemoryMedium, MemoryStore, StepQueue } from '@understudy/store/testing';
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type KeyValue, Mvcc, type RecordsSum, type Watch } from '../src/index.js';
 import { bytes, deleteOf, ok, opDelete, opPut, prefix, putOf, Recorder, rangeOf, text, watchOf } from './harness.js';
@@ -297,8 +297,8 @@ function plainModel(change: ModelChange): { readonly modRevision: number } {
   };
 }
 
-test('reads and watches match the model after any writes, compactions, flushes and crashes', () => {
-  fc.assert(
+test('reads and watches match the model after any writes, compactions, flushes and crashes', async () => {
+  await fc.assert(
     fc.property(fc.array(command, { minLength: 1, maxLength: 120, size: 'max' }), (commands) => {
       const pair = new Pair();
       for (const one of commands) pair.run(one);
@@ -310,8 +310,8 @@ test('reads and watches match the model after any writes, compactions, flushes a
   );
 });
 
-test('the hash does not depend on flushes, restarts or the progress of compaction', () => {
-  fc.assert(
+test('the hash does not depend on flushes, restarts or the progress of compaction', async () => {
+  await fc.assert(
     fc.property(fc.array(command, { minLength: 1, maxLength: 60, size: 'max' }), (commands) => {
       const applied = commands.filter((one) => ['put', 'delete', 'txn', 'grant', 'revoke', 'compact'].includes(one.do));
       const busy = new Pair();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Word } from '../src/key-index/long-history.js';
 import { PageHistories } from '../src/key-index/page-histories.js';
@@ -8,8 +8,8 @@ const rows = 40;
 const amount = fc.oneof(fc.nat(5), fc.integer({ min: 62, max: 66 }), fc.integer({ min: 1020, max: 1030 }));
 const change = fc.record({ firstRow: fc.nat(3), everyRow: fc.boolean(), grows: fc.boolean(), amount });
 
-test('each row keeps its versions while histories grow and shrink', () => {
-  fc.assert(
+test('each row keeps its versions while histories grow and shrink', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 25, size: 'max' }), (changes) => {
       const histories = new PageHistories(rows);
       const model = Array.from({ length: rows }, (): number[] => []);

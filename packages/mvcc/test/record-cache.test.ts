@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyEntry } from '../src/key-index/key-entry.js';
 import { KeyTable } from '../src/key-index/key-table.js';
 import { RecordCache } from '../src/state/record-cache.js';
 
-test('the cache returns the last added record of an entry, or none', () => {
+test('the cache returns the last added record of an entry, or none', async () => {
   const addition = fc.record({ entry: fc.nat(20), size: fc.integer({ min: 1, max: 70 }), isRead: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(addition, { minLength: 30, maxLength: 200, size: 'max' }), (additions) => {
       const keys = new KeyTable();
       const cache = new RecordCache(keys, { cacheBytes: 1_000, maxCacheBytes: 2_000 });

@@ -1,6 +1,6 @@
 import type { Store } from '@understudy/store';
 import { writeBatch } from '@understudy/store/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Mvcc, RecordsSum, SavedIndex } from '../src/index.js';
 import { revisionKey } from '../src/records/record-key.js';
@@ -220,7 +220,7 @@ describe('a saved index with the lists of what was deleted since', () => {
   });
 
   it('fits after every flush, also in the middle of a compaction', async () => {
-    const property = fc.asyncProperty(fc.array(action, { minLength: 60, maxLength: 120 }), async (actions) => {
+    const property = fc.property(fc.array(action, { minLength: 60, maxLength: 120 }), async (actions) => {
       const { store } = await fresh();
       const mvcc = await open(store, null, { options: { compactionStepKeys: 2, maxPendingDeletes: 3 } });
       let pieces = save(mvcc);

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { LongChange, type Mvcc } from '../src/index.js';
 import { deleteOf, flush, fresh, ok, opPut, opRange, putOf, Recorder, watchOf } from './harness.js';
@@ -28,7 +28,7 @@ async function slowState() {
     });
   /** Repeats `step`, once in each turn, until it returns true. */
   const until = async (step: () => boolean): Promise<void> => {
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const beganMs = nowMs;
       isDone = step();
       await nextTurn();
@@ -112,7 +112,7 @@ async function eventsOf(script: Script, now?: () => number): Promise<string[]> {
 
 test('watchers get the same events, wherever the clock ends a step', { tags: ['campaign'] }, async () => {
   const scripts = fc.array(fc.tuple(fc.constantFrom(...ACTIONS), fc.integer({ min: 1, max: 60 })), { minLength: 15 });
-  const property = fc.asyncProperty(scripts, fc.constantFrom(1, 3, 20), async (script, tickMs) => {
+  const property = fc.property(scripts, fc.constantFrom(1, 3, 20), async (script, tickMs) => {
     let ticks = 0;
     expect(await eventsOf(script, () => ++ticks * tickMs)).toEqual(await eventsOf(script));
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkTxn, type RequestOp } from '../src/index.js';
 import { opDelete, opPut, opTxn, text } from './harness.js';
@@ -29,7 +29,7 @@ function writesOf(ops: readonly RequestOp[], earlier: readonly Covers[]): Covers
   return writes;
 }
 
-test('a transaction is refused exactly if a put may follow another write of its key', () => {
+test('a transaction is refused exactly if a put may follow another write of its key', async () => {
   const key = fc.constantFrom(...'abcdefghij');
   const end = fc.oneof(fc.constantFrom('', '', '\0'), key);
   const opsAt = (depth: number): fc.Arbitrary<RequestOp[]> => {
@@ -40,7 +40,7 @@ test('a transaction is refused exactly if a put may follow another write of its 
     return fc.array(fc.oneof(...writes, nested), { maxLength: 3 });
   };
   const outcomes = new Set<string | null>();
-  fc.assert(
+  await fc.assert(
     fc.property(opsAt(3), opsAt(2), (success, failure) => {
       const reason = checkTxn({ compare: [], success, failure }, 128);
       expect(reason).toBe(writesOf([opTxn([], success, failure)], []) === null ? 'duplicate-key' : null);

@@ -8,16 +8,7 @@ import type { WireWriter } from './wire/wire-writer.js';
  * responses are decoded in the same way, since etcd's use all 64 bits.
  */
 export type FieldType =
-  | 'bytes'
-  | 'string'
-  | 'bool'
-  | 'int64'
-  | 'uint64'
-  | 'exact64'
-  | 'wide64'
-  | 'uint32'
-  | 'enum'
-  | 'message';
+  'bytes' | 'string' | 'bool' | 'int64' | 'uint64' | 'exact64' | 'wide64' | 'uint32' | 'enum' | 'message';
 
 export interface EnumDescriptor {
   /** `etcdserverpb.RangeRequest.SortOrder` */

@@ -1,5 +1,5 @@
 // Random messages of every type, in two forms: ours, and the one that protobufjs' dynamic codec takes.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import type { FieldDescriptor, MessageType } from '../src/index.js';
 import * as protocol from '../src/index.js';

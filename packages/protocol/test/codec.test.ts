@@ -1,7 +1,7 @@
 // The generated codecs against protobufjs' dynamic ones, for every message, with random content.
 
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
 import { loadProtos } from '../scripts/schema.js';
@@ -13,8 +13,8 @@ const root = loadProtos();
 describe.each(messageTypes.map((type) => [type.typeName, type] as const))('%s', (typeName, type) => {
   const dynamic = root.lookupType(typeName);
 
-  it('encodes the bytes that protobufjs encodes, and decodes them to what went in', () => {
-    fc.assert(
+  it('encodes the bytes that protobufjs encodes, and decodes them to what went in', async () => {
+    await fc.assert(
       fc.property(messageArbitrary(type), ({ ours, theirs }) => {
         const encoded = type.encode(ours as object);
         expect(Buffer.from(encoded).toString('hex')).toBe(
@@ -27,8 +27,8 @@ describe.each(messageTypes.map((type) => [type.typeName, type] as const))('%s', 
     );
   });
 
-  it('survives JSON, as a value and as text', () => {
-    fc.assert(
+  it('survives JSON, as a value and as text', async () => {
+    await fc.assert(
       fc.property(messageArbitrary(type), ({ ours }) => {
         const message = ours as object;
         expect(fromJson(type, toJson(type, message), { unknownFields: 'refuse' })).toEqual(message);
@@ -38,8 +38,8 @@ describe.each(messageTypes.map((type) => [type.typeName, type] as const))('%s', 
     );
   });
 
-  it('ignores what follows an unknown field of any wire type', () => {
-    fc.assert(
+  it('ignores what follows an unknown field of any wire type', async () => {
+    await fc.assert(
       fc.property(messageArbitrary(type), fc.integer({ min: 10_000, max: 2 ** 29 - 1 }), ({ ours }, number) => {
         const w = protobuf.Writer.create();
         w.uint32(number * 8).uint64(12345);

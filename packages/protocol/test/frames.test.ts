@@ -1,5 +1,5 @@
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   etcdErrors,
@@ -101,7 +101,7 @@ describe('the bytes of', () => {
 });
 
 describe('reading a frame', () => {
-  it('gives back what was written, in order', () => {
+  it('gives back what was written, in order', async () => {
     const id = fc.integer({ min: 1, max: MAX_CALL_ID });
     const bytes = fc.uint8Array({ maxLength: 200 });
     const text = fc.string({ unit: 'grapheme', maxLength: 30 });
@@ -145,7 +145,7 @@ describe('reading a frame', () => {
       text.map((t): Step => ({ write: (w) => w.credentials(t), expected: ['credentials', t] })),
       text.map((t): Step => ({ write: (w) => w.goaway(t), expected: ['goaway', t] })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 60 }), (steps) => {
         const frame = oneFrame((writer) => {
           for (const { write } of steps) write(writer);
@@ -222,8 +222,8 @@ describe('reading a frame', () => {
     expect(() => read(long(FrameKind.PING, 126))).toThrow(expect.objectContaining({ code: 'too-large' }));
   });
 
-  it('of random bytes ends well or with a ProtocolError', () => {
-    fc.assert(
+  it('of random bytes ends well or with a ProtocolError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         const frame = Buffer.concat([Uint8Array.of(1), bytes]);
         try {

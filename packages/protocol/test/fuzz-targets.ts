@@ -1,6 +1,6 @@
 // One target a decoder: whatever it is given, it ends with a value or a ProtocolError, and with nothing else. A few runs of
 // each are in the quick tier, many in the long one.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ClientSession,
   FrameWriter,
@@ -19,7 +19,7 @@ import { messageArbitrary, messageTypes } from './arbitrary-messages.js';
 
 export interface FuzzTarget {
   readonly name: string;
-  run(numRuns: number): void;
+  run(numRuns: number): Promise<void>;
 }
 
 function endsWell(act: () => void): void {
@@ -71,7 +71,7 @@ const json: FuzzTarget = {
     const text = new TextDecoder();
     const whole = fc.tuple(anyType, fc.oneof(fc.json({ maxDepth: 6 }), fc.string({ unit: 'binary' })));
     const broken = damaged((type, message) => new TextEncoder().encode(stringifyJson(type, message)));
-    fc.assert(
+    return fc.assert(
       fc.property(
         fc.oneof(
           whole,
@@ -127,7 +127,7 @@ const nativeFrames: FuzzTarget = {
       fc.tuple(edits, fc.nat()).map(([changes, cut]) => edited(basis, changes).subarray(0, cut)),
     );
     const transport = { send: () => undefined, schedule: () => undefined, fail: () => undefined };
-    fc.assert(
+    return fc.assert(
       fc.property(given, (frame) => {
         endsWell(() => readFrame(frame, NOTHING as never));
         const handler = { unary: () => undefined, open: () => undefined };

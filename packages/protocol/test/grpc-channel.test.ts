@@ -11,7 +11,7 @@ const REQUEST = Buffer.from('ping');
 const MAX_MESSAGE_BYTES = 16;
 
 async function channelTo(handle: Handler): Promise<GrpcChannel> {
-  const server = createServer().on('stream', (stream, headers) => {
+  const server = createServer().on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.on('error', () => undefined);
     handle(stream, headers);
   });

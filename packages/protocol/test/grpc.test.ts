@@ -1,5 +1,5 @@
 // gRPC's framing of messages, and the grammar of its headers.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeGrpcStatusText,
@@ -27,10 +27,10 @@ describe('gRPC messages', () => {
     expect(Buffer.compare(encodeGrpcMessage(PutRequest, message), framed(PutRequest.encode(message)))).toBe(0);
   });
 
-  it('come out whole and in order, however they are cut', () => {
+  it('come out whole and in order, however they are cut', async () => {
     const payloads = fc.array(fc.tuple(fc.uint8Array({ maxLength: 200 }), fc.boolean()), { maxLength: 8 });
     const cuts = fc.array(fc.integer({ min: 1, max: 120 }), { minLength: 1, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(payloads, cuts, (sent, sizes) => {
         const bytes = Buffer.concat(sent.map(([payload, flag]) => framed(payload, Number(flag))));
         const reader = new GrpcMessageReader(LIMIT);
@@ -100,8 +100,8 @@ describe('gRPC headers', () => {
     expect(decodeGrpcStatusText('%zz')).toBe('%zz');
   });
 
-  it('carry any text there and back, as bytes that HTTP/2 takes', () => {
-    fc.assert(
+  it('carry any text there and back, as bytes that HTTP/2 takes', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         const encoded = encodeGrpcStatusText(text);
         expect(encoded).toMatch(/^[\x20-\x7e]*$/);

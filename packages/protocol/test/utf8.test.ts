@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encodeUtf8, utf8Length, writeUtf8 } from '../src/wire/utf8.js';
 
-it('a text has the length that it is written with, whatever its characters, also halves of pairs', () => {
+it('a text has the length that it is written with, whatever its characters, also halves of pairs', async () => {
   const units = fc.array(fc.integer({ min: 0, max: 0xffff }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.string({ unit: 'binary' }),

@@ -1,7 +1,7 @@
 // Numbers at the edge of what JavaScript holds, and bytes that no encoder makes.
 
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   AuthUserAddRequest,
@@ -187,8 +187,8 @@ describe('decoding', () => {
     expect(codeOf(() => TxnRequest.decode(bomb))).toBe('too-deep');
   });
 
-  it('of random bytes ends with a message or a ProtocolError, whatever the type', () => {
-    fc.assert(
+  it('of random bytes ends with a message or a ProtocolError, whatever the type', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...messageTypes), fc.uint8Array({ maxLength: 200 }), (type, input) => {
         expect(codeOf(() => type.decode(input))).toBeTypeOf('string');
       }),
@@ -196,11 +196,11 @@ describe('decoding', () => {
     );
   });
 
-  it('of a message with bytes changed ends with a message or a ProtocolError', () => {
+  it('of a message with bytes changed ends with a message or a ProtocolError', async () => {
     const kv = KeyValue.create({ key: bytes('6b'), value: new Uint8Array(40), lease: 77n, modRevision: 2 ** 40 });
     const put = RequestOp.create({ requestPut: PutRequest.create({ key: kv.key, value: kv.value, lease: 5n }) });
     const encoded = TxnRequest.encode(TxnRequest.create({ success: [put, put], failure: [put] }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat({ max: encoded.length - 1 }), fc.nat({ max: 255 })), { maxLength: 4 }),
         fc.nat({ max: encoded.length }),

@@ -161,7 +161,7 @@ function yieldTo(raft: Raft, to: number): void {
 /** Whether a committed config change is not applied yet: until then, this member may not know who votes. */
 function unappliedConfChange(raft: Raft): 'none' | 'some' | 'pending' {
   const { log } = raft;
-  for (let lo = Math.max(log.applied, raft.noConfChangeTo) + 1; lo <= log.committed; ) {
+  for (let lo = Math.max(log.applied, raft.noConfChangeTo) + 1; lo <= log.committed;) {
     const entries = log.slice(lo, log.committed + 1, raft.options.maxCommittedBytesPerReady);
     if (entries === 'pending') return 'pending';
     if (typeof entries === 'string')

@@ -39,8 +39,7 @@ export type StepRefusal =
   | 'stale-proposal';
 
 export type StepResult =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: StepRefusal | ProposalRefusal | ConfChangeRefusal };
+  { readonly ok: true } | { readonly ok: false; readonly reason: StepRefusal | ProposalRefusal | ConfChangeRefusal };
 
 export type ReadIndexResult =
   | { readonly ok: true }

@@ -1,5 +1,5 @@
 /** What the short and the long safety test share: the variants, and one run of the chaos. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { isMember, type RaftOptions } from '../src/index.js';
 import { ChaosCluster, type ChaosDamage, isTornByRemoval } from './chaos-cluster.js';
@@ -50,10 +50,10 @@ export function chaosRuns(
   steps: number,
   seed: number,
   damage: ChaosDamage | null = null,
-): void {
+): Promise<void> {
   const step = fc.nat({ max: 5 * 100 * 4096 - 1 });
   const choices = fc.array(step, { minLength: steps, maxLength: steps, size: 'max' });
-  fc.assert(
+  return fc.assert(
     fc.property(fc.nat(), choices, (chanceSeed, list) => run(options, chanceSeed, list, damage)),
     { numRuns: runs, seed, endOnFailure: true },
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { enterJoint, leaveJoint, memberIds, nextConfState, simpleChange } from '../src/changer.js';
 import type { ConfChangeType } from '../src/conf-change.js';
@@ -19,8 +19,8 @@ const changes = fc.array(
 );
 
 describe('quorums', () => {
-  it('the committed index is the highest that a majority has reached', () => {
-    fc.assert(
+  it('the committed index is the highest that a majority has reached', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 9 }), (values) => {
         const index = majorityIndex([...values], values.length);
         const have = (at: number): number => values.filter((value) => value >= at).length;
@@ -35,8 +35,8 @@ describe('quorums', () => {
     expect(majorityIndex([], 0)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('a vote is decided as soon as the missing votes cannot change the result', () => {
-    fc.assert(
+  it('a vote is decided as soon as the missing votes cannot change the result', async () => {
+    await fc.assert(
       fc.property(fc.nat(9), fc.nat(9), fc.nat(9), (yes, no, open) => {
         const count = yes + no + open;
         fc.pre(count > 0);
@@ -56,9 +56,9 @@ describe('quorums', () => {
 });
 
 describe('the window of appends', () => {
-  it('matches an array model in message count, bytes and fullness under random operations', () => {
+  it('matches an array model in message count, bytes and fullness under random operations', async () => {
     const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(30)), { maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 300 }), (ops, messages, limit) => {
         const window = new Inflights(messages, limit);
         let model: { index: number; bytes: number }[] = [];
@@ -97,13 +97,13 @@ describe('the unstable tail', () => {
     data: new Uint8Array(0),
   });
 
-  it('matches an array model under random appends, truncations and writes', () => {
+  it('matches an array model under random appends, truncations and writes', async () => {
     const op = fc.oneof(
       fc.record({ kind: fc.constant('append'), back: fc.nat(3), count: fc.integer({ min: 1, max: 400 }) }),
       fc.record({ kind: fc.constant('stable'), back: fc.nat(500), count: fc.constant(0) }),
       fc.record({ kind: fc.constant('accept'), back: fc.constant(0), count: fc.constant(0) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(op, { maxLength: 60 }), (ops) => {
         const tail = new UnstableTail(11);
         let model: Entry[] = [];
@@ -149,8 +149,8 @@ describe('the unstable tail', () => {
 });
 
 describe('configurations', () => {
-  it('stay valid under any sequence of accepted changes', () => {
-    fc.assert(
+  it('stay valid under any sequence of accepted changes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(2), changes, fc.boolean()), { maxLength: 12 }), (steps) => {
         let confState = { ...EMPTY_CONF_STATE };
         for (const [how, list, auto] of steps) {
@@ -175,8 +175,8 @@ describe('configurations', () => {
     );
   });
 
-  it('a simple change moves one voter at most', () => {
-    fc.assert(
+  it('a simple change moves one voter at most', async () => {
+    await fc.assert(
       fc.property(changes, (list) => {
         const from = { ...EMPTY_CONF_STATE, voters: [1, 2, 3], learners: [4] };
         const outcome = simpleChange(from, list);
@@ -211,13 +211,13 @@ describe('configurations', () => {
 });
 
 describe('encoded config changes', () => {
-  it('round-trip', () => {
+  it('round-trip', async () => {
     const any = fc.record({
       transition: fc.constantFrom(0 as const, 1 as const, 2 as const),
       changes,
       context: fc.uint8Array({ maxLength: 40 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(any, (change) => {
         expect(parseConfChange(encodeConfChange(change, 'v2'))).toEqual(change);
       }),

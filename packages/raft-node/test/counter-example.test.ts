@@ -19,7 +19,7 @@ test('the example counts on three members, survives the loss of its leader, and 
       counters.map(({ node }) => (node.leader === 0 ? once(node as never, 'leader-change') : Promise.resolve())),
     );
     const add = async (counter: (typeof counters)[number], amount: number): Promise<number> => {
-      for (const endMs = performance.now() + 20_000; performance.now() < endMs; ) {
+      for (const endMs = performance.now() + 20_000; performance.now() < endMs;) {
         try {
           return await counter.add(amount);
         } catch (error) {

@@ -1,5 +1,5 @@
 import { type Entry, EntryType, Message, MessageType } from '@understudy/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RaftNodeError } from '../src/contracts/errors.js';
 import { ByteReader, ByteWriter, MAX_VARINT_BYTES } from '../src/wire/bytes.js';
@@ -121,8 +121,8 @@ function plainly(message: Message): unknown {
 }
 
 describe('messages', () => {
-  test('every message comes back as it was sent, with numbers up to 2^53', () => {
-    fc.assert(
+  test('every message comes back as it was sent, with numbers up to 2^53', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(append, proposal, readIndex, plain), { maxLength: 8 }), (messages) => {
         const taken = take(Buffer.concat(writeFrame(messages, 0, messages.length, [], SENDER)));
         expect(taken.messages.map(plainly)).toEqual(messages.map(plainly));
@@ -131,8 +131,8 @@ describe('messages', () => {
     );
   });
 
-  test('a snapshot message travels as the head of a stream only', () => {
-    fc.assert(
+  test('a snapshot message travels as the head of a stream only', async () => {
+    await fc.assert(
       fc.property(snapshot, (message) => {
         const header = Buffer.concat(writeFrame([message], 0, 1, [], SENDER));
         expect(plainly(readSnapshotHeader(header, SENDER, SELF))).toEqual(plainly(message));
@@ -141,8 +141,8 @@ describe('messages', () => {
     );
   });
 
-  test('the bound holds for what is written', () => {
-    fc.assert(
+  test('the bound holds for what is written', async () => {
+    await fc.assert(
       fc.property(fc.oneof(append, proposal, readIndex, plain, snapshot), (message) => {
         const frame = Buffer.concat(writeFrame([message], 0, 1, [], 0));
         expect(frame.length).toBeLessThanOrEqual(2 + messageBound(message));
@@ -189,8 +189,8 @@ describe('malformed frames', () => {
     }
   };
 
-  test('a frame that is cut anywhere is refused or ends between items', () => {
-    fc.assert(
+  test('a frame that is cut anywhere is refused or ends between items', async () => {
+    await fc.assert(
       fc.property(fc.oneof(append, proposal, plain), fc.double({ min: 0, max: 1, noNaN: true }), (message, where) => {
         const frame = Buffer.concat(writeFrame([message], 0, 1, [], SENDER));
         const cut = Math.floor(where * (frame.length - 1));
@@ -199,8 +199,8 @@ describe('malformed frames', () => {
     );
   });
 
-  test('a changed byte or random bytes never crash the reader', () => {
-    fc.assert(
+  test('a changed byte or random bytes never crash the reader', async () => {
+    await fc.assert(
       fc.property(fc.oneof(append, proposal, plain, snapshot), fc.nat(), fc.nat(255), (message, at, byte) => {
         const frame = Buffer.from(Buffer.concat(writeFrame([message], 0, 1, [], SENDER)));
         frame[at % frame.length] = byte;
@@ -208,7 +208,7 @@ describe('malformed frames', () => {
       }),
       { numRuns: 1_000 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(['fine', 'malformed-frame']).toContain(code(Buffer.concat([Buffer.from([1, 1]), bytes])));
       }),
@@ -234,8 +234,8 @@ describe('malformed frames', () => {
   });
 });
 
-test('a variable-length integer takes at most eight bytes and comes back exactly', () => {
-  fc.assert(
+test('a variable-length integer takes at most eight bytes and comes back exactly', async () => {
+  await fc.assert(
     fc.property(number, (value) => {
       const writer = new ByteWriter(MAX_VARINT_BYTES);
       writer.varint(value);

@@ -67,7 +67,7 @@ describe.skipIf(lacks('openssl'))('certificates of others', () => {
       see?.(socket);
       socket.write('hello');
       socket.on('data', (chunk) => resolve(String(chunk)));
-      socket.on('error', ({ reason, message }) => resolve(reason ?? message));
+      socket.on('error', ({ reason, message }: Error & { reason?: string }) => resolve(reason ?? message));
       socket.on('close', () => resolve('closed'));
     });
   }

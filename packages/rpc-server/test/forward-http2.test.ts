@@ -33,7 +33,7 @@ async function forwarded(options: ServerOptions = {}) {
     refusal: () => ({ text: 'refused', redirect: null }),
     onDefect: (error) => expect.soft(error).toBeUndefined(),
   });
-  member.on('stream', (stream, headers) => {
+  member.on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.on('error', () => undefined);
     if (headers[':path'] === '/version') stream.resume().respond({}, { endStream: true });
     else member.emit('call', stream, headers);

@@ -303,7 +303,7 @@ describe('a flood of small messages on one connection', () => {
           turns.add(turn);
           received.push(chunk.readUInt32BE(0));
           // As long as the handling of many messages.
-          for (const untilMs = performance.now() + 0.02; performance.now() < untilMs; );
+          for (const untilMs = performance.now() + 0.02; performance.now() < untilMs;);
         },
         onEnd: () => undefined,
         onWritable: () => undefined,

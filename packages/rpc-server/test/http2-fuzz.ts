@@ -2,7 +2,7 @@
  * Sends valid and invalid frames in pieces of any size: there must be no internal error, and nothing may stay in
  * memory.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { frame, Http2Peer, REQUEST } from './http2-peer.js';
 
@@ -15,7 +15,7 @@ export async function fuzzHttp2(numRuns: number): Promise<void> {
   const tail = fc.uint8Array({ maxLength: 40 });
   const cut = fc.integer({ min: 1, max: 50 });
   await fc.assert(
-    fc.asyncProperty(frames, tail, cut, async (sent, rest, size) => {
+    fc.property(frames, tail, cut, async (sent, rest, size) => {
       const peer = new Http2Peer().greet();
       const bytes = Buffer.concat([
         ...sent.map(([kind, flags, stream, data]) => frame(kind, flags, stream, data)),

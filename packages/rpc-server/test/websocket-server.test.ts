@@ -110,7 +110,7 @@ describe.each(WAYS)('at a %s port, the handler of a native stream', (way) => {
     const total = 150_000;
     for (let sent = 0; sent < total; sent++) stream.send({ progressRequest: {} });
     // A pong follows everything that was sent before the ping. Credit that comes before it lets the client send more.
-    for (let before = -1; received === 0 || before !== received; ) {
+    for (let before = -1; received === 0 || before !== received;) {
       before = received;
       for (let turns = 0; turns < 3; turns++) {
         const answered = once(client, 'pong');

@@ -4,7 +4,7 @@ import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { compareBytes, type StoreRecord } from '@understudy/store';
 import { MemoryDisk, readRange } from '@understudy/store/testing';
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { openStateDatabase, type StateDatabase } from '../src/database/state-database.js';
 import { flushDatabase } from '../src/database/state-flush.js';
@@ -71,24 +71,19 @@ test('three states that are damaged in disjoint places give each other back, at 
   const history = fc.array(fc.tuple(kind, fc.nat(7)), { minLength: 40, maxLength: 70 });
   const member = fc.record({ lag: fc.nat(6), pace: fc.constantFrom(0, 1, 2, 100) });
   const victims = fc.array(fc.nat(7), { minLength: 31, maxLength: 31 });
-  const property = fc.asyncProperty(
-    history,
-    fc.tuple(member, member, member),
-    victims,
-    async (steps, members, hits) => {
-      const states = await Promise.all(
-        members.map(({ lag, pace }) => stateAfter(steps.slice(0, steps.length - lag), pace)),
-      );
-      const all = states.flatMap(text);
-      const sources = states.map((records, self) => {
-        const isLost = (record: string): boolean =>
-          all.indexOf(record) !== all.lastIndexOf(record) && hits[all.indexOf(record) % hits.length] === self;
-        return sourceOf(records.filter((record) => !isLost(text([record]).join())));
-      });
-      const index = steps.length - members[0].lag;
-      expect(states.map(text)).toContainEqual(await reassembled(sources[0] as RecordSource, sources.slice(1), index));
-    },
-  );
+  const property = fc.property(history, fc.tuple(member, member, member), victims, async (steps, members, hits) => {
+    const states = await Promise.all(
+      members.map(({ lag, pace }) => stateAfter(steps.slice(0, steps.length - lag), pace)),
+    );
+    const all = states.flatMap(text);
+    const sources = states.map((records, self) => {
+      const isLost = (record: string): boolean =>
+        all.indexOf(record) !== all.lastIndexOf(record) && hits[all.indexOf(record) % hits.length] === self;
+      return sourceOf(records.filter((record) => !isLost(text([record]).join())));
+    });
+    const index = steps.length - members[0].lag;
+    expect(states.map(text)).toContainEqual(await reassembled(sources[0] as RecordSource, sources.slice(1), index));
+  });
   await fc.assert(property, { numRuns: sized({ smallest: 6, full: 60 }) });
 });
 

@@ -135,7 +135,7 @@ describe('a received snapshot', () => {
 /** After the version byte come records of [key length u32][value length u32][key][value]. */
 function lastRecordAt(): number {
   let last = 1;
-  for (let at = 1; at < stream.length; ) {
+  for (let at = 1; at < stream.length;) {
     last = at;
     at += 8 + stream.readUInt32LE(at) + stream.readUInt32LE(at + 4);
   }

@@ -42,7 +42,7 @@ export async function allocateFile(path: string, length: number, mode: number): 
 async function writeZeros(path: string, length: number, mode: number): Promise<void> {
   const file = await openHandle(path, 'w', mode);
   try {
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       const round: Promise<void>[] = [];
       for (const end = Math.min(at + ROUND_BYTES, length); at < end; at += PIECE.length)
         round.push(writePiece(file, at, Math.min(at + PIECE.length, length)));
@@ -57,7 +57,7 @@ async function writeZeros(path: string, length: number, mode: number): Promise<v
 
 /** A nearly full disk takes a part, and reports the error only for the rest. */
 async function writePiece(file: FileHandle, from: number, to: number): Promise<void> {
-  for (let at = from; at < to; ) at += (await file.write(PIECE, 0, to - at, at)).bytesWritten;
+  for (let at = from; at < to;) at += (await file.write(PIECE, 0, to - at, at)).bytesWritten;
 }
 
 export async function openLogFile(

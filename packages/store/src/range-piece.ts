@@ -15,7 +15,7 @@ export async function endOfPiece(
 ): Promise<Uint8Array> {
   if ((await bytesUpTo(to)) <= maxBytes) return to;
   let end = to;
-  for (let low = numberOf(from), high = numberOf(to); high - low > 1n; ) {
+  for (let low = numberOf(from), high = numberOf(to); high - low > 1n;) {
     const middle = (low + high) / 2n;
     const key = Buffer.from(middle.toString(16).padStart(2 * KEY_BYTES, '0'), 'hex');
     const bytes = await bytesUpTo(key);

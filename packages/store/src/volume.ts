@@ -1,6 +1,5 @@
 /** Room on the system's volumes. */
 import { randomFillSync } from 'node:crypto';
-import type { StatsFs } from 'node:fs';
 import { open, rm, statfs } from 'node:fs/promises';
 
 /** Small: once glibc has freed a large block, it keeps more unused memory. */
@@ -9,7 +8,7 @@ const CHUNK_BYTES = 64 * 1024;
 /** Infinity on a file system that reports no size, as some on a network or in user space do. */
 export async function freeBytes(folder: string): Promise<number> {
   // Blocks are counted in `frsize`, which older Node versions omit. On Docker Desktop's shared folders, `bsize` is larger.
-  const { bavail, blocks, bsize, frsize }: StatsFs & { readonly frsize?: number } = await statfs(folder);
+  const { bavail, blocks, bsize, frsize } = await statfs(folder);
   return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * (frsize || bsize);
 }
 
@@ -28,7 +27,7 @@ async function writeNoise(path: string, length: number, mode: number, signal?: A
   const file = await open(path, 'w', mode);
   try {
     const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       signal?.throwIfAborted();
       left -= (await file.write(randomFillSync(chunk), 0, Math.min(left, chunk.length))).bytesWritten;
     }

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { crc32c } from '../src/index.js';
 import { joinCrc32c } from '../src/internal/index.js';
@@ -25,8 +25,8 @@ test('the published check values come out (RFC 3720, B.4)', () => {
   expect(crc32c(new Uint8Array(0))).toBe(0);
 });
 
-test('any bytes give what the definition gives, whole or in two parts', () => {
-  fc.assert(
+test('any bytes give what the definition gives, whole or in two parts', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 1500, size: 'max' }), fc.nat(700), (bytes, cut) => {
       const at = Math.min(cut, bytes.length);
       const expected = bitwise(bytes);

@@ -10,7 +10,7 @@ test.each([
     keys.filter((key) => key.compare(from) >= 0 && key.compare(to) < 0).length;
   const end = Uint8Array.of(200);
   const sizes: number[] = [];
-  for (let from: Uint8Array = Uint8Array.of(0); from !== end; ) {
+  for (let from: Uint8Array = Uint8Array.of(0); from !== end;) {
     const to = await endOfPiece(from, end, 10, async (key) => count(from, key));
     sizes.push(count(from, to));
     from = to;

@@ -48,7 +48,7 @@ async function change(part: string, damage: (bytes: Buffer) => Buffer): Promise<
 async function differences(): Promise<number> {
   const store = await readDamagedLevel(directory);
   const found = new Map<string, string>();
-  for (let page = await store.read(Buffer.of()); page.length > 0; ) {
+  for (let page = await store.read(Buffer.of()); page.length > 0;) {
     for (const { key, writes } of page) if (writes[0]?.value) found.set(String(key), String(writes[0].value));
     page = await store.read(Buffer.concat([page.at(-1)?.key as Uint8Array, Buffer.of(0)]));
   }

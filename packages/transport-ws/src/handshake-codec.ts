@@ -57,8 +57,7 @@ export type HandshakeMessage =
   | { readonly kind: 'refuse'; readonly refusal: RefusalMessage };
 
 export type HandshakeDecoded =
-  | { readonly ok: true; readonly message: HandshakeMessage }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly message: HandshakeMessage } | { readonly ok: false; readonly reason: string };
 
 const GREETING_BYTES = 40;
 /** The size of the `LifeClaim`, which follows the directory id. Older versions do not send it, and skip it. */

@@ -181,7 +181,7 @@ export class OutgoingSnapshot {
           exhausted = true;
           break;
         }
-        for (let taken = 0; taken < next.value.length; ) {
+        for (let taken = 0; taken < next.value.length;) {
           const part = next.value.subarray(taken, taken + chunkBytes - used);
           hash.update(part);
           message.set(part, 1 + used);
@@ -208,7 +208,7 @@ export class OutgoingSnapshot {
   async #sendChunk(limiter: QueueLimiter, message: Buffer, bytes: number): Promise<void> {
     while (this.bytes >= this.#limit && this.#outcome === null)
       await this.#wait<void>((resolve) => this.#wakeBy(resolve));
-    for (let waitMs = this.#bucket.waitMs(this.#env.clock.now()); waitMs > 0; ) {
+    for (let waitMs = this.#bucket.waitMs(this.#env.clock.now()); waitMs > 0;) {
       await this.#pause(Math.min(waitMs, RATE_POLL_MS));
       waitMs = this.#bucket.waitMs(this.#env.clock.now());
     }

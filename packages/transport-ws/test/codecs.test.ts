@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { countFrames, encodeBatch, frameAt, maxMessageBytes, nextFrameOffset } from '../src/frame-batch.js';
 import {
@@ -51,8 +51,8 @@ function framesOf(message: Buffer): Uint8Array[] {
   return frames;
 }
 
-test('a batch decodes to its frames', () => {
-  fc.assert(
+test('a batch decodes to its frames', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 50 }), { minLength: 1, maxLength: 20 }), (frames) => {
       const total = frames.reduce((sum, frame) => sum + frame.length, 0);
       const message = encodeBatch(frames, 0, frames.length, total);
@@ -68,8 +68,8 @@ test('a batch with a missing or extra last byte is invalid', () => {
   expect(countFrames(Buffer.concat([message, Buffer.of(0)]))).toBe(-1);
 });
 
-test('no input makes the batch decoder throw, or read beyond the message', () => {
-  fc.assert(
+test('no input makes the batch decoder throw, or read beyond the message', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       const message = Buffer.from(bytes);
       const read = framesOf(message).reduce((sum, frame) => sum + frame.length, 0);
@@ -83,8 +83,8 @@ test('the largest frame fits into the largest message', () => {
   expect(message.length).toBeLessThanOrEqual(maxMessageBytes(1));
 });
 
-test('a hello decodes to its fields, even with bytes of a later version behind it', () => {
-  fc.assert(
+test('a hello decodes to its fields, even with bytes of a later version behind it', async () => {
+  await fc.assert(
     fc.property(
       greetings,
       fc.constantFrom('hello', 'accept'),
@@ -120,9 +120,9 @@ test('a refusal decodes to its reason and config index; an unknown reason become
   expect(decodeHandshake(later)).toMatchObject({ message: { refusal: { reason: 'busy' } } });
 });
 
-test('no input makes the handshake decoder throw', () => {
+test('no input makes the handshake decoder throw', async () => {
   const prefixes = [encodeGreeting('hello', greetingOf()), encodeConfirm(), encodeRefusal('busy')];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...prefixes), fc.nat(60), fc.uint8Array({ maxLength: 20 }), (prefix, cut, tail) => {
       expect(decodeHandshake(Buffer.concat([prefix.subarray(0, cut), tail]))).toHaveProperty('ok');
     }),
@@ -165,8 +165,8 @@ test('snapshot messages decode to their fields', () => {
   });
 });
 
-test('no input makes the snapshot decoder throw', () => {
-  fc.assert(
+test('no input makes the snapshot decoder throw', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0x1f, max: 0x26 }), fc.uint8Array({ maxLength: 60 }), (kind, tail) => {
       const message = decodeSnapshotMessage(Buffer.concat([Buffer.of(kind), tail]));
       expect(message === null || typeof message.kind === 'string').toBe(true);

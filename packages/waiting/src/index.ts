@@ -1,4 +1,3 @@
 export { backoffMs } from './backoff.js';
-export { deferred } from './deferred.js';
 export { checkedOnRead, ENDED, isAborted, type LinkedSignal, linkSignals, onAbort, unlessAborted } from './signals.js';
 export { after, atMost, limitTime, MAX_TIMER_MS, sleep, withTimeout } from './timeouts.js';

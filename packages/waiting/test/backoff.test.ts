@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { backoffMs } from '../src/index.js';
 
@@ -18,8 +18,8 @@ describe('backoffMs', () => {
     expect([1, 2, 3].map((failures) => backoffMs(failures, { ...POLICY, factor: 3 }))).toEqual([50, 150, 450]);
   });
 
-  it('lies between half and all of its ceiling, whatever the randomness', () => {
-    fc.assert(
+  it('lies between half and all of its ceiling, whatever the randomness', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 100 }),
         fc.double({ min: 0, max: 0.999, noNaN: true }),

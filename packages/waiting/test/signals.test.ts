@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { deferred, linkSignals, onAbort, unlessAborted } from '../src/index.js';
+import { linkSignals, onAbort, unlessAborted } from '../src/index.js';
 
 const listeners = (signal: AbortSignal): number => getEventListeners(signal, 'abort').length;
 
@@ -37,12 +37,12 @@ describe('unlessAborted', () => {
   });
 
   it('settles with the fallback instead, if there is one', async () => {
-    expect(await unlessAborted(deferred().promise, AbortSignal.abort(), () => null)).toBeNull();
+    expect(await unlessAborted(Promise.withResolvers().promise, AbortSignal.abort(), () => null)).toBeNull();
   });
 
   it('rejects with the reason of a signal that is aborted before or during the work', async () => {
     const stop = new AbortController();
-    const during = unlessAborted(deferred().promise, stop.signal);
+    const during = unlessAborted(Promise.withResolvers().promise, stop.signal);
     stop.abort('enough');
     await expect(during).rejects.toBe('enough');
     await expect(unlessAborted(Promise.resolve(7), stop.signal)).rejects.toBe('enough');

@@ -1,5 +1,5 @@
 import type { LogWrite } from '@understudy/raft-node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BatchPlan } from '../src/log/batch-plan.js';
 import { appendOf, entriesFrom, hardStateOf, snapshotAt, writeOf } from './memory-log.js';
@@ -61,9 +61,9 @@ test('compaction keeps the highest index and ignores what is gone already', () =
   expect(plan.compactThrough).toBe(7);
 });
 
-test('a plan of many writes holds what the writes done one by one would leave', () => {
+test('a plan of many writes holds what the writes done one by one would leave', async () => {
   const step = fc.record({ back: fc.nat(6), count: fc.integer({ min: 0, max: 5 }), restart: fc.nat(9) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
       const plan = new BatchPlan(0, 10);
       let base = 10;

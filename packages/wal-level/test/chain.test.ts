@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CHAIN_START, chainAfterSnapshot, RollingChain, sameChain } from '../src/records/chain.js';
 
@@ -11,8 +11,8 @@ function link(type: number, length: number, index: number, term: number, crc: nu
   return chain.value();
 }
 
-test('the chain hash depends on every field, including the high bits of index and term', () => {
-  fc.assert(
+test('the chain hash depends on every field, including the high bits of index and term', async () => {
+  await fc.assert(
     fc.property(
       fc.nat(255),
       WORD,

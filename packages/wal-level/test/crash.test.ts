@@ -1,7 +1,7 @@
 /** @module-tag campaign */
 
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   EMPTY_MODEL,
@@ -83,16 +83,16 @@ function expectDurable(disk: MemoryDisk | SegmentDisk, batches: readonly (readon
 }
 
 describe.each(MEMORY_ENGINES)('a log on %s', (_name, makeDisk) => {
-  test('survives crashes of its process at any step', () => {
-    fc.assert(crashProperty(makeDisk, false, false), { numRuns: sized({ smallest: 30, full: 300 }) });
+  test('survives crashes of its process at any step', async () => {
+    await fc.assert(crashProperty(makeDisk, false, false), { numRuns: sized({ smallest: 30, full: 300 }) });
   });
 
-  test('survives power cuts at any step', () => {
-    fc.assert(crashProperty(makeDisk, true, false), { numRuns: sized({ smallest: 30, full: 300 }) });
+  test('survives power cuts at any step', async () => {
+    await fc.assert(crashProperty(makeDisk, true, false), { numRuns: sized({ smallest: 30, full: 300 }) });
   });
 
-  test('survives power cuts at any step with the paranoid option', () => {
-    fc.assert(crashProperty(makeDisk, true, true), { numRuns: sized({ smallest: 15, full: 150 }) });
+  test('survives power cuts at any step with the paranoid option', async () => {
+    await fc.assert(crashProperty(makeDisk, true, true), { numRuns: sized({ smallest: 15, full: 150 }) });
   });
 
   // Random cuts rarely find one missing sync, since the sync of the next batch covers it. This does not rely on a seed.

@@ -1,7 +1,7 @@
 /** The plainest log there is, to compare real ones with, and random work for both. */
 import type { Entry, HardState } from '@understudy/raft-core';
 import type { RaftLog } from '@understudy/raft-node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { entriesFrom, type MemoryProcess, readWhole, snapshotAt, writeOf } from './memory-log.js';
 
 /** A small log has entries that are not in memory, and deletes in several steps. */

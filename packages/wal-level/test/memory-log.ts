@@ -150,7 +150,7 @@ export function reopened(disk: ProcessDisk, before: MemoryProcess, options: Para
 export function readWhole(process: MemoryProcess): Entry[] {
   const { log, queue } = process;
   const all: Entry[] = [];
-  for (let next = log.firstIndex(); next <= log.lastIndex(); ) {
+  for (let next = log.firstIndex(); next <= log.lastIndex();) {
     const found = log.entries(next, log.lastIndex() + 1, 1 << 20);
     if (found === 'pending') {
       log.fetch(next, log.lastIndex() + 1, 1 << 20, (error) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { WriteQueue } from '../src/log/write-queue.js';
 import { memoryBytes } from '../src/memory/entry-run.js';
@@ -48,14 +48,14 @@ describe('the tail', () => {
   });
 });
 
-test('the term table answers as a plain list does, through appends, truncations and drops', () => {
+test('the term table answers as a plain list does, through appends, truncations and drops', async () => {
   const step = fc.record({
     back: fc.nat(8),
     count: fc.integer({ min: 1, max: 6 }),
     newTerm: fc.boolean(),
     drop: fc.nat(6),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const table = new TermTable();
       const model = new Map<number, number>();

@@ -1,5 +1,5 @@
 import type { EntryType } from '@understudy/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CHAIN_START, RollingChain } from '../src/records/chain.js';
 import { decodeHighWater, encodeHighWater } from '../src/records/high-water.js';
@@ -89,8 +89,8 @@ for (const [name, { bytes, decode, value }] of Object.entries(KINDS)) {
   });
 }
 
-test('an entry of any size, type, term and index round-trips', () => {
-  fc.assert(
+test('an entry of any size, type, term and index round-trips', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), fc.nat(255), NUMBER, NUMBER, (data, type, term, index) => {
       const entry = { term, index, type: type as EntryType, data };
       const chain = new RollingChain(CHAIN_START);
@@ -119,8 +119,8 @@ test('a state whose numbers contradict each other is refused', () => {
   expect(decodeState(encodeState({ ...STATE, hardState }))).toEqual({ ok: false, reason: 'field' });
 });
 
-test('entry keys sort by index and round-trip, up to 2^53', () => {
-  fc.assert(
+test('entry keys sort by index and round-trip, up to 2^53', async () => {
+  await fc.assert(
     fc.property(NUMBER, NUMBER, (a, b) => {
       expect(indexOfKey(entryKey(a))).toBe(a);
       expect(Math.sign(Buffer.compare(entryKey(a), entryKey(b)))).toBe(Math.sign(a - b));

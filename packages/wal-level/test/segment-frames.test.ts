@@ -1,6 +1,6 @@
 /** The frames of segments: their bytes, which of them count, and where a scan finds the end of the log. */
 import { crc32c } from '@understudy/store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { entryKey, SNAPSHOT_KEY, STATE_KEY } from '../src/records/keys.js';
 import { type FrameWrite, frameBytes, readFrame, writeFrame } from '../src/segments/frame.js';
@@ -155,9 +155,9 @@ describe('the records of segments', () => {
   });
 });
 
-test('a frame has the same bytes whether or not its records are split', () => {
+test('a frame has the same bytes whether or not its records are split', async () => {
   const record = fc.tuple(fc.uint8Array(), fc.uint8Array({ maxLength: 2000, size: 'max' }), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       const plain = records.map(
         ([header, data], at): FrameWrite => ({ type: 'put', key: entryKey(at), value: Buffer.concat([header, data]) }),

@@ -2,7 +2,7 @@
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemDisk } from '@understudy/store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { WalLevel } from '../src/index.js';
 import { EntryPositions } from '../src/segments/entry-positions.js';
@@ -71,9 +71,9 @@ describe('damage of segments', () => {
     bit: fc.nat(7),
   });
 
-  test('never shows a wrong log, or one without an acknowledged write', { tags: 'campaign' }, () => {
+  test('never shows a wrong log, or one without an acknowledged write', { tags: 'campaign' }, async () => {
     let noticed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(someWork, { minLength: 2, maxLength: 40 }), damage, (work, { kind, which, place, bit }) => {
         const disk = new SegmentDisk();
         const process = new MemoryProcess(disk).open(SMALL_LOG);
@@ -210,9 +210,9 @@ test('without disk space for a large segment, the next one is small', () => {
 });
 
 describe('the positions of entries', () => {
-  test('are those that were set last, whatever the order', () => {
+  test('are those that were set last, whatever the order', async () => {
     const step = fc.record({ from: fc.nat(60), count: fc.integer({ min: 1, max: 20 }), clears: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const positions = new EntryPositions();
         const model = new Map<number, number>();

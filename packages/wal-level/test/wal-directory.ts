@@ -86,7 +86,7 @@ async function copyOf(directory: string, names: string[]): Promise<string> {
 
 export async function readWholeLog(log: RaftLog): Promise<Entry[]> {
   const all: Entry[] = [];
-  for (let next = log.firstIndex(); next <= log.lastIndex(); ) {
+  for (let next = log.firstIndex(); next <= log.lastIndex();) {
     const found = log.entries(next, log.lastIndex() + 1, 1 << 20);
     if (found === 'pending') {
       await completed((done) => log.fetch(next, log.lastIndex() + 1, 1 << 20, done));

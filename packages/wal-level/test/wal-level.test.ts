@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { sized } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { WalLevel } from '../src/index.js';
 import { EMPTY_MODEL, type ModelLog, outline, perform, someWork } from './log-model.js';
@@ -138,7 +138,7 @@ describe.each(HOMES)('a log in %s', (home) => {
     const lives = fc.array(fc.array(someWork, { minLength: 1, maxLength: 25 }), { minLength: 1, maxLength: 4 });
     const options = { tailBytes: 64 * 1024, readCacheBytes: 64 * 1024, reclaimStepEntries: 16 };
     await fc.assert(
-      fc.asyncProperty(lives, fc.boolean(), async (all, paranoid) => {
+      fc.property(lives, fc.boolean(), async (all, paranoid) => {
         const directory = await temporaryDirectory();
         let model: ModelLog = EMPTY_MODEL;
         for (const work of all) {

@@ -31,7 +31,7 @@ export async function idleSyncP99Ms(forMs: number): Promise<number> {
     const samples: number[] = [];
     const bytes = new Uint8Array(SYNC_BYTES);
     const beganMs = performance.now();
-    for (let due = 0; due < forMs; ) {
+    for (let due = 0; due < forMs;) {
       await file.write(bytes);
       await file.datasync();
       const sinceMs = performance.now() - beganMs;

@@ -11,5 +11,5 @@ const unitEnvironment = parseEnv(readFileSync(new URL('deploy/systemd/understudy
 
 process.env['TESTED_SERVER'] ??= fileURLToPath(new URL('dist/understudy.js', ROOT));
 for (const name of ['NODE_OPTIONS', 'MALLOC_ARENA_MAX']) process.env[name] ??= unitEnvironment[name];
-// With this variable, Node 20 parses all root certificates before it runs anything: 90 ms of each start, for no use here.
+// With this variable, Node may parse all root certificates at its start, for no use here.
 delete process.env['NODE_EXTRA_CA_CERTS'];

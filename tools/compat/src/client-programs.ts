@@ -38,7 +38,20 @@ function java(): ClientProgram {
     needs: ['javac', 'mvn'],
     folder: folderOf('java'),
     fetch: [['mvn', '--quiet', '--batch-mode', 'dependency:copy-dependencies', `-DoutputDirectory=${built}/lib`]],
-    build: [['javac', '-d', `${built}/classes`, '-cp', `${built}/lib/*`, '-sourcepath', 'src', 'src/Main.java']],
+    build: [
+      [
+        'javac',
+        '--release',
+        '25',
+        '-d',
+        `${built}/classes`,
+        '-cp',
+        `${built}/lib/*`,
+        '-sourcepath',
+        'src',
+        'src/Main.java',
+      ],
+    ],
     start: ['java', '-cp', `${built}/classes:${built}/lib/*`, 'Main'],
     without: [],
   };

@@ -14,10 +14,13 @@ export function onDemandLibraries(external) {
   const importers = new Map();
   const inNamespace = { filter: /./, namespace: NAME };
 
-  const first = ({ onResolve, onLoad }) => {
+  const first = ({ onResolve, onLoad, resolve }) => {
     onResolve(inNamespace, () => ({ external: true }));
-    onResolve({ filter: /^[^./]/ }, ({ path, kind, resolveDir }) => {
+    onResolve({ filter: /^[^./]/ }, async ({ path, kind, resolveDir }) => {
       if (kind !== 'dynamic-import' || isBuiltin(path) || external.includes(path)) return undefined;
+      // A library may try to import an optional peer that is not installed.
+      const { errors } = await resolve(path, { kind: 'import-statement', resolveDir });
+      if (errors.length > 0) return undefined;
       importers.set(path, resolveDir);
       return { path, namespace: NAME };
     });

@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, parse, relative } from 'node:path';
 import { build } from 'esbuild';
+import { SYNTAX } from '../src/node-version.mjs';
 import { ROOT } from '../src/root.mjs';
 import { licenceNotices, NOTICES_FILE } from './licence-notices.mjs';
 import { lineMap } from './line-map.mjs';
@@ -36,7 +37,7 @@ function compile(external, { plugins = [], ...options }) {
     metafile: true,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: SYNTAX,
     external,
     plugins: [workspaceSources(external), ...plugins],
     logLevel: 'warning',

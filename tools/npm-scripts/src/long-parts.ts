@@ -72,9 +72,9 @@ const PARTS = {
     about: 'Patroni, a Go program and kube-apiserver while every machine is replaced',
     paths: /^tools\/compat\/test\/e2e\/programs\./,
   },
-  'newest-node': {
-    about: 'the ports, the peer transport and typed states on the newest Node',
-    paths: /\/newest-node\./,
+  'other-nodes': {
+    about: 'the ports, the peer transport and typed states on Node 22, 24 and the newest',
+    paths: /\/other-nodes\./,
   },
   operations: { about: 'bootstrap, upgrades, the tour, and everything else', paths: /^/ },
 } as const satisfies Record<string, Part>;

@@ -1,12 +1,16 @@
-// The Node versions on which the workspace's tools run: the same range as `engines` in the root's package.json.
+// The Node versions of the workspace and of what it builds.
+
+/** The same as `engines` in each package.json. */
+const REQUIRED_MAJOR = 26;
+
+/** The target of esbuild. Built code also loads on Node 22 and 24, so a machine can get it before it gets its new Node. */
+export const SYNTAX = 'node22';
 
 /**
  * @param {string} version as in `process.versions.node`
  * @returns {{ ok: true } | { ok: false, text: string }}
  */
 export function checkNodeVersion(version) {
-  const [major, minor] = version.split('.').map(Number);
-  if ((major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major >= 24) return { ok: true };
-  const text = `Understudy needs Node 20 (from 20.19), 22 (from 22.12), or 24 or newer; this is Node ${version}.`;
-  return { ok: false, text };
+  if (Number.parseInt(version, 10) >= REQUIRED_MAJOR) return { ok: true };
+  return { ok: false, text: `Understudy needs Node ${REQUIRED_MAJOR} or newer; this is Node ${version}.` };
 }

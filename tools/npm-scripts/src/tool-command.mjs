@@ -7,6 +7,8 @@ import { basename, dirname, join } from 'node:path';
 
 /** The packages that are not named after their command. */
 const PACKAGE_OF = { biome: '@biomejs/biome', stryker: '@stryker-mutator/core', tsc: 'typescript-7' };
+/** The tools whose `bin` is a native program. */
+const ENTRY_OF = { pnpm: 'bin/pnpm.mjs' };
 
 /**
  * Throws if the tool is not installed.
@@ -19,7 +21,8 @@ const PACKAGE_OF = { biome: '@biomejs/biome', stryker: '@stryker-mutator/core', 
 export function toolCommand(root, name, args) {
   const folder = join(root, 'node_modules', PACKAGE_OF[name] ?? name);
   const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  return [process.execPath, [join(folder, typeof bin === 'string' ? bin : bin[name]), ...args]];
+  const entry = ENTRY_OF[name] ?? (typeof bin === 'string' ? bin : bin[name]);
+  return [process.execPath, [join(folder, entry), ...args]];
 }
 
 /**

@@ -11,13 +11,13 @@ import { outputOfFailedTasks } from '../src/turbo-build.mjs';
 
 describe('node version', () => {
   it('accepts those on which the tools run', () => {
-    for (const version of ['20.19.0', '20.20.2', '22.12.0', '24.1.0']) expect(checkNodeVersion(version).ok).toBe(true);
+    for (const version of ['26.0.0', '26.15.1', '27.1.0']) expect(checkNodeVersion(version).ok).toBe(true);
   });
 
   it('refuses others and names both versions', () => {
-    for (const version of ['18.20.0', '20.18.3', '21.7.3', '22.11.0', '23.11.0']) {
+    for (const version of ['8.17.0', '20.20.2', '24.24.0', '25.9.0']) {
       const result = checkNodeVersion(version);
-      expect(result).toMatchObject({ ok: false, text: expect.stringMatching(`20\\.19.*${version}`) });
+      expect(result).toMatchObject({ ok: false, text: expect.stringMatching(`Node 26 .*${version}`) });
     }
   });
 });

@@ -1,11 +1,11 @@
 import { seededRandom, testSeed } from '@understudy/testbed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 
 afterEach(() => void vi.unstubAllEnvs());
 
-it("a property test runs with the run's seed", () => {
-  expect(fc.check(fc.property(fc.nat(), () => true)).seed).toBe(testSeed());
+it("a property test runs with the run's seed", async () => {
+  await expect(fc.assert(fc.property(fc.nat(), () => false))).rejects.toThrow(`seed: ${testSeed()},`);
 });
 
 it('bytes are equal only with the same content and class', () => {

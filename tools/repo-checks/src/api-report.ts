@@ -78,7 +78,7 @@ export function checkApi({ name, packageFolder, declarations, reportFile }: ApiE
           overrideTsconfig: {
             compilerOptions: {
               module: 'nodenext',
-              target: 'es2023',
+              target: 'es2025',
               strict: true,
               skipLibCheck: true,
               types: ['node'],

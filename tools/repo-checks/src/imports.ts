@@ -9,7 +9,7 @@ export interface ImportUse {
 }
 
 export function parseSource(path: string, text: string): ts.SourceFile {
-  return ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true);
+  return ts.createSourceFile(path, text, ts.ScriptTarget.ES2025, true);
 }
 
 export function findImports(source: ts.SourceFile): ImportUse[] {

@@ -15,7 +15,7 @@ function slowDown(machines: readonly Machine[], syncMs: number): void {
 /** Runs for `forMs` with a write every `everyMs`. Returns each set of voters that the cluster had after a write. */
 async function votersWhileWriting(fleet: Fleet, everyMs: number, forMs: number): Promise<string[]> {
   const seen = new Set<string>();
-  for (const untilMs = fleet.clock.now + forMs; fleet.clock.now < untilMs; ) {
+  for (const untilMs = fleet.clock.now + forMs; fleet.clock.now < untilMs;) {
     await fleet.set('maxReaders=8');
     await fleet.run(everyMs);
     seen.add(fleet.voters.join());

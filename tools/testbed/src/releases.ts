@@ -1,7 +1,7 @@
 /** The last release, from the history of this repository: its sources, its commands and its packages. */
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -9,7 +9,6 @@ import { cacheFolder } from './cache-folder.js';
 import { reportLack } from './lacks.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const PNPM = join(ROOT, 'node_modules', '.bin', 'pnpm');
 const BUNDLE_COMMANDS = 'tools/npm-scripts/bundle-commands.mjs';
 const run = promisify(execFile);
 
@@ -73,6 +72,11 @@ function folderOf({ commit }: Release): string {
 async function buildOnce(release: Release, marker: string, build: (pnpm: Pnpm) => Promise<unknown>): Promise<void> {
   const cwd = folderOf(release);
   if (existsSync(join(cwd, marker))) return;
-  await build((...args) => run(PNPM, args, { cwd }));
+  await build(async (...args) => run('npx', ['--yes', await packageManagerOf(cwd), ...args], { cwd }));
   await writeFile(join(cwd, marker), '');
+}
+
+/** The release of pnpm that a release names, such as `pnpm@10.34.9`. */
+async function packageManagerOf(folder: string): Promise<string> {
+  return JSON.parse(await readFile(join(folder, 'package.json'), 'utf8')).packageManager;
 }

@@ -92,7 +92,7 @@ function Version({ kv, before, place, actions, isOpen }: VersionProps) {
 /** One more than wanted, to which the last one is compared. */
 async function versionsUpTo(newest: KeyValue, wanted: number, signal: AbortSignal): Promise<Versions> {
   const list = [newest];
-  for (let last = newest; last.version > 1; ) {
+  for (let last = newest; last.version > 1;) {
     if (list.length > wanted) return { list, end: 'more' };
     try {
       const { kv } = await client().get(last.key, {

@@ -46,7 +46,7 @@ export class ProcessTree {
     const tried = new Set<number>();
     const refused: number[] = [];
     // A member may start another one between the search and the signal.
-    for (let hasKilled = true; hasKilled; ) {
+    for (let hasKilled = true; hasKilled;) {
       hasKilled = false;
       for (const pid of this.running().filter((member) => !tried.has(member))) {
         tried.add(pid);

@@ -40,7 +40,7 @@ export class Follower {
   /** False if etcd is still ahead after `maxMs`. */
   async catchUp(maxMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     let lastMs = Number.POSITIVE_INFINITY;
-    for (const untilMs = performance.now() + maxMs; performance.now() < untilMs; ) {
+    for (const untilMs = performance.now() + maxMs; performance.now() < untilMs;) {
       const revision = await this.#move.source.use((member) => member.revision());
       const beganMs = performance.now();
       await this.reach(revision);

@@ -54,7 +54,7 @@ export class Handover {
   /** For the proof of an earlier run: once etcd is stopped, nobody can tell whether it has changed since. */
   async checkProof({ wasWatched }: { wasWatched: boolean }): Promise<Change | null> {
     const { members, reporter, proof, target } = this.#deps;
-    for (const untilMs = performance.now() + CONFIRM_MS; performance.now() < untilMs; ) {
+    for (const untilMs = performance.now() + CONFIRM_MS; performance.now() < untilMs;) {
       const probes = await members.probe((member, status) => this.#inspect(member, status));
       if (this.#change !== null || this.#isProofConfirmed) return this.#change;
       if (members.refusal !== null) throw members.refusal;

@@ -28,7 +28,7 @@ export async function copySnapshot(snapshot: EtcdData, target: Target): Promise<
 class VanishedKeys {
   static async of(target: Target, compactRevision: number): Promise<VanishedKeys> {
     const keys = new Set<string>();
-    for (let [from, more] = [Buffer.alloc(0), true]; more; ) {
+    for (let [from, more] = [Buffer.alloc(0), true]; more;) {
       const page = await target.call(MigrationService.methods.keys, { from });
       for (const { key } of page.kvs) keys.add(nameOf(key));
       [from, more] = [Buffer.concat([page.kvs.at(-1)?.key ?? from, Buffer.of(0)]), page.more];

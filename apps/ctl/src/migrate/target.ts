@@ -208,7 +208,7 @@ export class Target {
   async #outwait(rival: MigrationStatus): Promise<void> {
     if (rival.driver === '' || rival.silentMs > 2 * RIVAL_SILENCE_MS) return;
     this.#reporter.waiting(`Waiting to see whether the ctl on ${rival.driver} still runs`);
-    for (const untilMs = performance.now() + RIVAL_SILENCE_MS; performance.now() < untilMs; ) {
+    for (const untilMs = performance.now() + RIVAL_SILENCE_MS; performance.now() < untilMs;) {
       await sleep(RETRY_MS, undefined, { signal: this.signal });
       await this.refresh();
       const { driver = '', session, sequence } = this.status ?? {};

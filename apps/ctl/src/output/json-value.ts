@@ -3,13 +3,7 @@
 import type { MessageType } from '@understudy/protocol';
 
 export type JsonValue =
-  | string
-  | number
-  | bigint
-  | boolean
-  | null
-  | readonly JsonValue[]
-  | { readonly [name: string]: JsonValue };
+  string | number | bigint | boolean | null | readonly JsonValue[] | { readonly [name: string]: JsonValue };
 
 export function stringify(value: JsonValue): string {
   if (typeof value === 'bigint') return value.toString();

@@ -84,7 +84,7 @@ describeManual('certificates', () => {
     const keepsWriting = await startWriter(operator);
     const renewals = (): number => operator.server(1).output.split('renewed the peer certificate').length;
     async function threeRenewals(): Promise<void> {
-      for (const wanted = renewals() + 3; renewals() < wanted; ) await keepsWriting();
+      for (const wanted = renewals() + 3; renewals() < wanted;) await keepsWriting();
     }
     await keepsWriting();
     await threeRenewals();

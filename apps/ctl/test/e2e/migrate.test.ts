@@ -25,7 +25,7 @@ interface Run {
   interrupt(): Promise<Captured>;
 }
 
-describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true }, () => {
+describe.skipIf(lacks('etcd'))('a move from a running etcd', { concurrent: false }, () => {
   let etcd: Side;
   let other: Side;
   let ours: Side;

@@ -50,7 +50,7 @@ export class FakeEtcd {
   async start(): Promise<this> {
     this.#addHandlers();
     this.#server.on('session', (session) => this.#sessions.add(session));
-    this.#server.on('stream', (stream, headers) => {
+    this.#server.on('stream', (stream: ServerHttp2Stream, headers) => {
       stream.on('error', () => undefined);
       const handle = this.#handlers.get(headers[':path'] ?? '');
       stream.once('data', (frame: Buffer) => {

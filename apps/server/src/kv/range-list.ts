@@ -54,7 +54,7 @@ export function* readRange(
     const wanted = request.limit > 0 ? Math.min(request.limit, count) : count;
     const kvs: KeyValue[] = [];
     // A list that seems to fit into one piece stays an array, which is sent without further steps.
-    for (let bytes = 0; kvs.length < SHORT_KEYS && bytes * wanted <= PIECE_BYTES * kvs.length; ) {
+    for (let bytes = 0; kvs.length < SHORT_KEYS && bytes * wanted <= PIECE_BYTES * kvs.length;) {
       const piece = cursor.next(KEYS_PER_STEP, PIECE_BYTES);
       const pieceBytes = bytesOf(piece);
       for (const kv of piece) kvs.push(kv);

@@ -46,7 +46,7 @@ export class LeaseCheckpoints {
   async #writeAll(): Promise<void> {
     this.#writing = true;
     const limit = Math.min(MAX_LEASES, Math.floor(this.#member.config.maxRequestBytes / (2 * CHECKPOINT_BYTES)));
-    for (let goesOn = true; goesOn; ) {
+    for (let goesOn = true; goesOn;) {
       const due = this.#unsure ? [] : this.#member.state.mvcc.lessor.checkpoints(performance.now(), limit);
       const renewed = Array.from(this.#renewed).slice(0, limit);
       goesOn = (due.length > 0 || renewed.length > 0 || this.#unsure) && (await this.#write(due, renewed));

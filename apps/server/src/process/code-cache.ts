@@ -1,6 +1,6 @@
 /**
- * Keeps V8's compiled code of a CommonJS file from one start to the next. Node's own cache needs Node 22, has only the
- * code that runs while a module loads, and is not written if the process is killed.
+ * Keeps V8's compiled code of a CommonJS file from one start to the next. Node's own cache has only the code that runs
+ * while a module loads, and is not written if the process is killed.
  *
  * V8 checks that cached code is of its version and flags, and trusts the rest. So a file is used only if no other user can
  * have written it, and if it has the checksums of the source and of the code. Without such a file, a start takes longer.

@@ -8,7 +8,7 @@ import type { Memory } from '@understudy/mvcc';
 const SMALL_HEAP_BYTES = 16 * 1024 * 1024;
 
 /** The flags to set. Those that `nodeOptions` has already are left as they are. */
-export function heapFlags({ heapBytes }: Memory, nodeOptions: string, v8 = process.versions.v8): string[] {
+export function heapFlags({ heapBytes }: Memory, nodeOptions: string): string[] {
   const flags = [
     // By itself, V8 collects the old generation every few seconds under few writes, with threads that compete with the
     // commits. Buffers count as growth, and young ones are collected only at 32 MiB. With less headroom than that, a load of
@@ -20,9 +20,6 @@ export function heapFlags({ heapBytes }: Memory, nodeOptions: string, v8 = proce
     '--no-allocation-site-pretenuring',
     // If the young generation does not fit into what is free in the old one, V8 collects both each time.
     ...(heapBytes < SMALL_HEAP_BYTES ? ['--semi-space-growth-factor=1'] : []),
-    // Node 20 has no compiler between the simple one and the best. Code that runs once a commit stays at a third of its
-    // speed for many thousands of commits, unless it counts as hot sooner.
-    ...(v8.startsWith('11.') ? ['--interrupt-budget=20000'] : []),
   ];
   const given = nodeOptions.replaceAll('_', '-');
   return flags.filter((flag) => !given.includes(flag.replace(/^--(no-)?|=.*/g, '')));

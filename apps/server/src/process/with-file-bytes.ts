@@ -13,7 +13,7 @@ export function withFileBytes<Result>(path: string, use: (bytes: Buffer) => Resu
     const { size } = fstatSync(file);
     const memory = new ArrayBuffer(size, { maxByteLength: size });
     const bytes = Buffer.from(memory, 0, size);
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const count = readSync(file, bytes, at, size - at, at);
       if (count === 0) throw new Error(`${path} became shorter while it was read`);
       at += count;

@@ -5,7 +5,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { repeat } from '@understudy/cluster/internal/machine';
 import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
-import { deferred, withTimeout } from '@understudy/waiting';
+import { withTimeout } from '@understudy/waiting';
 import { migrationStatus } from '../member/migration-status.js';
 import { diagnosed } from './state/condition.js';
 import type { LeaderState } from './state/leader-state.js';
@@ -47,7 +47,7 @@ export class Feed {
   #issue: Issue | null = null;
   #issuedAtMs = 0;
   #version = 0;
-  #next = deferred<Issue>();
+  #next = Promise.withResolvers<Issue>();
   /** Counts the runs of refreshes. A new leader begins a new run, since the last may wait for a dead one. */
   #run = 0;
   #running = false;
@@ -170,7 +170,7 @@ export class Feed {
     this.#issue = { version: ++this.#version, update, whole };
     this.#issuedAtMs = performance.now();
     this.#next.resolve(this.#issue);
-    this.#next = deferred();
+    this.#next = Promise.withResolvers();
   }
 }
 

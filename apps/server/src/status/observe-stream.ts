@@ -37,7 +37,7 @@ export async function serveObserver(
   await login.demand();
   const leave = feed.join();
   try {
-    for (let sent = 0; ; ) {
+    for (let sent = 0; ;) {
       const { version, update, whole } = await feed.after(sent);
       if (stream.closed) return;
       await login.demand(update.state?.authRevision);

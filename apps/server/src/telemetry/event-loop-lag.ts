@@ -1,5 +1,5 @@
 /** How late the event loop runs: how long after their time its timers fire. */
-import { createHistogram, type Histogram, type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { createHistogram, type ELDHistogram, type Histogram, monitorEventLoopDelay } from 'node:perf_hooks';
 
 /** Rare, since each sample wakes a process that may have nothing else to do. */
 const SAMPLE_INTERVAL_MS = 1000;
@@ -15,7 +15,7 @@ export interface LagFigures {
   readonly p99: number;
 }
 
-let monitor: IntervalHistogram | undefined;
+let monitor: ELDHistogram | undefined;
 
 export class EventLoopLag {
   readonly #histogram: Histogram;

@@ -1,4 +1,4 @@
-import { createHmac, generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
+import { createHmac, generateKeyPairSync } from 'node:crypto';
 import type { AuthState } from '@understudy/mvcc';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Jwt } from '../../src/auth/jwt.js';
@@ -17,7 +17,7 @@ function pems(method: string, other = false): { publicKey: Buffer; privateKey: B
     method === 'EdDSA'
       ? generateKeyPairSync('ed25519')
       : curve === undefined
-        ? (RSA[other ? 1 : 0] as KeyPairKeyObjectResult)
+        ? (RSA[other ? 1 : 0] as (typeof RSA)[number])
         : generateKeyPairSync('ec', { namedCurve: curve });
   return {
     publicKey: Buffer.from(pair.publicKey.export({ type: 'spki', format: 'pem' })),

@@ -44,7 +44,7 @@ afterEach(async () => {
 async function fill(path: string): Promise<void> {
   const file = await open(path, 'a');
   try {
-    for (let bytes = MIB; bytes >= 512; ) {
+    for (let bytes = MIB; bytes >= 512;) {
       const written = await file.write(Buffer.alloc(bytes)).catch(() => null);
       if (written === null || written.bytesWritten < bytes) bytes /= 2;
     }

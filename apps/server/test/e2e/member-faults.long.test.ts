@@ -91,7 +91,7 @@ describe.skipIf(!canHang)('a hung disk', { timeout: 240_000 }, () => {
     const member = cluster.member('n1');
     await hangDisk(member, 'wal');
     // Every call must be answered, also before the member has noticed the fault.
-    for (let metrics = ''; !/^understudy_disk_writable 0$/m.test(metrics); ) {
+    for (let metrics = ''; !/^understudy_disk_writable 0$/m.test(metrics);) {
       const [answer] = await Promise.all([
         fetch(`${member.clientUrl}/metrics`, { signal: AbortSignal.timeout(20_000) }),
         client.maintenance.status(member.clientUrl),

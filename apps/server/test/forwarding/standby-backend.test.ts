@@ -6,6 +6,7 @@ import {
   createServer as createHttp2Server,
   type Http2Server,
   type ServerHttp2Session,
+  type ServerHttp2Stream,
 } from 'node:http2';
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from 'node:net';
 import { ClientPort, forwardingBackend, HostGuard } from '@understudy/rpc-server';
@@ -185,7 +186,7 @@ describe('the client port of a standby, over HTTP/2', () => {
       sessions.add(opened);
       opened.once('close', () => sessions.delete(opened));
     });
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers) => {
       received.push(headers);
       stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
       stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '5', 'grpc-message': 'no such thing' }));
@@ -307,7 +308,7 @@ describe('the client port of a standby, over HTTP/2', () => {
   it('ends the call to the member when the client cancels it, and the other way round', async () => {
     const closed: string[] = [];
     const server: Http2Server = createHttp2Server();
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers) => {
       const path = headers[':path'] as string;
       stream.on('error', () => undefined);
       stream.on('close', () => closed.push(path));

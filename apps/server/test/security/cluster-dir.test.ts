@@ -341,7 +341,7 @@ describe.runIf(HAS_OWN_HOST)('a machine with a cluster folder', () => {
     await start(6, { clusterDir, certLifetimeMs: 5000 });
     rmSync(clusterDir, { recursive: true });
     // Each handshake verifies the certificate, and a failed one ends the test.
-    for (const serials = new Set<string>(); serials.size < 4; ) serials.add((await certificateAt(6)).serialNumber);
+    for (const serials = new Set<string>(); serials.size < 4;) serials.add((await certificateAt(6)).serialNumber);
     expect(await ctl(`--cluster-dir=${folder}`, 'status')).toMatch(/expires in\s+99\s+years/);
   });
 });

@@ -95,7 +95,7 @@ export class SoakedProgram {
   /** To be called when everything is closed: nothing may keep the process from ending. */
   done(): void {
     tell({ kind: 'done', report: { counts: this.#counts, faults: this.#faults } });
-    process.disconnect();
+    process.disconnect?.();
   }
 
   async #measure(): Promise<void> {

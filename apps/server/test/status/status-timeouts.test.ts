@@ -1,5 +1,4 @@
 import { Client } from '@understudy/client';
-import { deferred } from '@understudy/waiting';
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { LeaderCalls } from '../../src/dispatch/leader-calls.js';
 import type { Member } from '../../src/member/member.js';
@@ -31,7 +30,7 @@ it('while a slow leader is awaited, observers keep their stream and get the last
   const client = new Client({ endpoints: [lone.clientUrl] });
   onTestFinished(() => client.close());
   for await (const { state, lost } of client.ladder.observe()) {
-    vi.spyOn(LeaderState.prototype, 'assemble').mockReturnValue(deferred<never>().promise);
+    vi.spyOn(LeaderState.prototype, 'assemble').mockReturnValue(Promise.withResolvers<never>().promise);
     expect([state.confirmed, lost]).toEqual([true, undefined]);
     if (state.ageMs > 3500) break;
   }

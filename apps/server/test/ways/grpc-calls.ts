@@ -20,7 +20,7 @@ export function openWatch(session: ClientHttp2Session, key: string, headers = {}
   return stream;
 }
 
-/** Node 20 can corrupt its heap if a session with open streams is destroyed while it handles a frame. */
+/** Node can corrupt its heap if a session with open streams is destroyed while it handles a frame. */
 export async function destroy(session: ClientHttp2Session): Promise<void> {
   await setImmediate();
   session.destroy();

@@ -59,7 +59,7 @@ describeWays(FLAGS, (way) => {
     const mute = way.socket('h2');
     const heard: number[] = [];
     const frames = new FrameReader();
-    mute.on('data', (chunk) => frames.push(chunk, (type) => heard.push(type)));
+    mute.on('data', (chunk: Buffer) => frames.push(chunk, (type) => heard.push(type)));
     mute.write(Buffer.concat([PREFACE, frame(FrameType.SETTINGS, 0, 0)]));
     await once(mute, 'close');
     expect(heard.filter((type) => type === FrameType.PING)).toHaveLength(1);
@@ -75,7 +75,7 @@ describeWays(FLAGS, (way) => {
     const frames = new FrameReader();
     const moreWindow = frame(FrameType.WINDOW_UPDATE, 0, 0, Buffer.from([0, 0, 0, 1]));
     let pinged = 0;
-    busy.on('data', (chunk) =>
+    busy.on('data', (chunk: Buffer) =>
       frames.push(chunk, (type) => {
         if (type !== FrameType.PING) return;
         pinged += 1;

@@ -51,7 +51,7 @@ export async function findHead(
   if (foreign !== undefined) return { ok: false, foreign };
   // The changes after an older full backup are not listed.
   const fullIndex = backups.reduce((most, { kind, index }) => (kind === 'full' ? Math.max(most, index) : most), 0);
-  for (let usable = backups; ; ) {
+  for (let usable = backups; ;) {
     const end = linksOf(usable).at(-1);
     if (end === undefined || end.full.index < fullIndex || end.backup.index < (known?.index ?? 0)) {
       return { ok: true, head: null };

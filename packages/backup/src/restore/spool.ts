@@ -89,7 +89,7 @@ export class Spool {
     async function* copying(): AsyncGenerator<Uint8Array> {
       for await (const chunk of store.get(name, signal)) {
         if (copied + chunk.length > bytes) throw damaged(name, `it has more than the ${bytes} bytes that are listed`);
-        for (let at = 0; at < chunk.length; ) {
+        for (let at = 0; at < chunk.length;) {
           at += (await file.write(chunk, at, chunk.length - at, place + copied + at).catch(failed)).bytesWritten;
         }
         copied += chunk.length;

@@ -70,8 +70,6 @@ export class S3Connection {
     const [library, { ProxyAgent }] = await Promise.all([import('@aws-sdk/client-s3'), import('./proxy-agent.js')]);
     // It is CommonJS. In a bundle of ES modules, it has only a default export.
     const { S3: Client } = library.default ?? library;
-    // On Node 20 it would print ten lines about its own future releases, into a log of JSON.
-    process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
     this.#agent ??= new ProxyAgent();
     // The client passes this to its credential providers, which otherwise read each file once per process.
     const providerOptions = { ignoreCache: true };

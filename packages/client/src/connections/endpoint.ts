@@ -12,8 +12,7 @@ export interface Endpoint {
 }
 
 export type ParsedEndpoint =
-  | { readonly ok: true; readonly endpoint: Endpoint }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly endpoint: Endpoint } | { readonly ok: false; readonly reason: string };
 
 const SCHEMES: Readonly<Record<string, string>> = { 'http:': 'ws:', 'https:': 'wss:', 'ws:': 'ws:', 'wss:': 'wss:' };
 const DEFAULT_PORT = '2379';

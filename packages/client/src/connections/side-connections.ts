@@ -1,5 +1,4 @@
 // Short-lived connections beside those of the pool. They carry none of the user's calls, so nothing is queued on them.
-import { deferred } from '@understudy/waiting';
 import { Connection, type ConnectionDeps, type ConnectionOptions } from './connection.js';
 import type { Endpoint } from './endpoint.js';
 
@@ -46,7 +45,7 @@ export class SideConnections {
   }
 
   private dial(endpoint: Endpoint): Shared {
-    const { promise: settled, resolve: settle } = deferred<void>();
+    const { promise: settled, resolve: settle } = Promise.withResolvers<void>();
     const retire = (): void => {
       if (this.byUrl.get(endpoint.url) === shared) this.byUrl.delete(endpoint.url);
     };

@@ -16,13 +16,7 @@ export const RETRY_MODES: Readonly<Record<RetryMode, true>> = { safe: true, 'at-
 
 /** What a failure reveals about the member that answered, or about the cluster. */
 export type FailureHint =
-  | 'none'
-  | 'leader-lost'
-  | 'not-a-voter'
-  | 'overloaded'
-  | 'bad-token'
-  | 'no-token'
-  | 'wrong-user';
+  'none' | 'leader-lost' | 'not-a-voter' | 'overloaded' | 'bad-token' | 'no-token' | 'wrong-user';
 
 /** Whether another token may help. */
 export function isAboutToken(hint: FailureHint): boolean {

@@ -83,7 +83,7 @@ async function renewBy(
   let refusedTokens = 0;
   let doubted = false;
   let isLate = false;
-  for (let failures = 0; !signal.aborted; ) {
+  for (let failures = 0; !signal.aborted;) {
     attempts.begin(isLate);
     const soonMs = Math.max(PROXY_PATIENCE_MS, PROXY_SPACING_MS * renewalsInProgress);
     const result = await attempts.next(pool.spreadsCalls ? Math.min(soonMs, patienceMs) : patienceMs);

@@ -271,7 +271,7 @@ export function* batches(
   let bytes = 0;
   let keys = new Set<string>();
   let upTo = 0;
-  for (let from = 0; from < events.length; ) {
+  for (let from = 0; from < events.length;) {
     const to = endOfRevision(events, from);
     const revision = events.slice(from, to);
     const names = revision.map(({ kv }) => kv.key.join());

@@ -69,7 +69,7 @@ export class DeadlineList {
     const nowMs = performance.now();
     const expired: Expiring[] = [];
     let earliest = Number.POSITIVE_INFINITY;
-    for (let entry = this.head; entry !== undefined; ) {
+    for (let entry = this.head; entry !== undefined;) {
       const next: Expiring | undefined = entry.nextDeadline;
       if (entry.deadlineMs <= nowMs) {
         this.remove(entry);

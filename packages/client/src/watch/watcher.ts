@@ -168,7 +168,7 @@ export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent, void, undefined> {
     for await (const { events } of this.updates()) {
       this.current = events;
-      for (this.handedOut = 0; this.handedOut < events.length; ) {
+      for (this.handedOut = 0; this.handedOut < events.length;) {
         const event = events[this.handedOut] as WatchEvent;
         this.handedOut += 1;
         yield event;

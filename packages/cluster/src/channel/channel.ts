@@ -7,7 +7,6 @@
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { deferred } from '@understudy/waiting';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
 import type { Dial } from '../net/dial.js';
 import { Handshake, type HandshakeProgress } from './handshake.js';
@@ -32,10 +31,10 @@ export class Channel<Sent, Received> extends EventEmitter<{ message: [Received, 
   readonly #pings = setInterval(() => this.#ping(), PING_INTERVAL_MS).unref();
   #phase: 'handshake' | 'open' | 'closed' = 'handshake';
   #unansweredPings = 0;
-  readonly #opened = deferred<boolean>();
+  readonly #opened = Promise.withResolvers<boolean>();
   /** True when the other side has proved the secret; false if the connection ended before. */
   readonly opened = this.#opened.promise;
-  readonly #closed = deferred<string>();
+  readonly #closed = Promise.withResolvers<string>();
   /** Resolves with the first reason. */
   readonly closed = this.#closed.promise;
 

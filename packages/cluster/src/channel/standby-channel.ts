@@ -1,7 +1,6 @@
 /** The stream between a standby and a member, on a channel. */
 
 import { on } from 'node:events';
-import { deferred } from '@understudy/waiting';
 import type { Dial } from '../net/dial.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
 import type { Registrar } from '../registry/registrar.js';
@@ -36,7 +35,7 @@ export function connectAsStandby(
       },
     };
     // The leader's last instruction may be read after the connection has closed, and has the better reason.
-    const reason = deferred<string>();
+    const reason = Promise.withResolvers<string>();
     const closed = channel.opened.then((wasOpen) => (wasOpen ? reason.promise : channel.closed));
     const close = (why: string): void => {
       reason.resolve(why);

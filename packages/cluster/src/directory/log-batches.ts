@@ -7,7 +7,7 @@ const READ_BYTES = 4 * 1024 * 1024;
 
 /** Reads the entries after `index`, a few megabytes at a time. */
 export async function* batchesAfter(log: WalLevel, index: number): AsyncGenerator<readonly Entry[]> {
-  for (let next = index + 1; next <= log.lastIndex(); ) {
+  for (let next = index + 1; next <= log.lastIndex();) {
     const entries = log.entries(next, log.lastIndex() + 1, READ_BYTES);
     if (entries === 'pending') {
       await promisify(log.fetch).call(log, next, log.lastIndex() + 1, READ_BYTES);

@@ -6,7 +6,7 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { RaftNodeError } from '@understudy/raft-node';
-import { deferred, withTimeout } from '@understudy/waiting';
+import { withTimeout } from '@understudy/waiting';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import type { SetPolicy } from '../records/ladder-requests.js';
 import type { LadderExecutor } from './executor.js';
@@ -42,7 +42,7 @@ export class CommandQueue {
   async run<T>({ timeoutMs = DEFAULT_WAIT_MS }: TimeLimit, command: () => Promise<T>): Promise<T> {
     const { term } = this.#member.node;
     const untilMs = performance.now() + timeoutMs;
-    const [earlier, ended] = [this.#tail, deferred<void>()];
+    const [earlier, ended] = [this.#tail, Promise.withResolvers<void>()];
     this.#tail = earlier.then(() => ended.promise);
     this.#length += 1;
     try {

@@ -9,8 +9,7 @@ import { type CurrentPolicy, storedSettings } from './current-policy.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
 
 export type PolicyChange =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: 'invalid' | 'other-version'; readonly text: string };
+  { readonly ok: true } | { readonly ok: false; readonly reason: 'invalid' | 'other-version'; readonly text: string };
 
 /** How often a change is tried again if another change of the policy came first. */
 const ATTEMPTS = 5;

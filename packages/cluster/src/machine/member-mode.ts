@@ -3,7 +3,7 @@
  * it fails, or its cluster rejects it. Each host extends the class with its services and its encodings.
  */
 
-import { deferred, withTimeout } from '@understudy/waiting';
+import { withTimeout } from '@understudy/waiting';
 import { type Automation, startAutomation } from '../ladder/automation.js';
 import { CurrentPolicy } from '../ladder/current-policy.js';
 import type { ExecutorDeps, MachineInspector } from '../ladder/executor.js';
@@ -88,9 +88,9 @@ export abstract class MemberMode<
   #phase: Phase = 'running';
   /** The cluster as this member knew it when it learned of its removal. */
   #lastCluster: ClusterReport | null = null;
-  readonly #joined = deferred<void>();
+  readonly #joined = Promise.withResolvers<void>();
   readonly joined = this.#joined.promise;
-  readonly #end = deferred<ModeEnd>();
+  readonly #end = Promise.withResolvers<ModeEnd>();
   readonly ended = this.#end.promise;
 
   constructor(start: MemberStart<Member>, deps: TaskDeps<Inspector>) {

@@ -1,7 +1,6 @@
 /** The start of a member, in its one order: directory, decision, log, state, identity, node, services. */
 
 import assert from 'node:assert';
-import { deferred } from '@understudy/waiting';
 import type { WalLevelDeps } from '@understudy/wal-level';
 import type { MemberPlan, StandbyPlan, Wait } from '../bootstrap/decision.js';
 import { hasLog, readDiskState } from '../bootstrap/probe.js';
@@ -92,7 +91,7 @@ async function start<Mode extends MemberMode>(
 
     const { address } = check;
     const rejections = new Rejections();
-    const replaced = deferred<Error>();
+    const replaced = Promise.withResolvers<Error>();
     const parts = { ...opened, state, address, onRejected: rejections.report, onReplaced: replaced.resolve };
     const member = await startMember(machine, host.nodeSettings(state), parts);
     const tasks = new Tasks({ node: member.node, config: machine.options });

@@ -4,7 +4,6 @@
  */
 
 import assert from 'node:assert';
-import { deferred } from '@understudy/waiting';
 import { clearStandbyInfo, newStandbyInfo, writeStandbyInfo } from '../directory/standby-info.js';
 import { SetAsideData } from '../identity/set-aside-data.js';
 import { SurveyLoop } from '../identity/survey-loop.js';
@@ -21,8 +20,7 @@ import { openMember, type StartContext } from './open-member.js';
 import { openStandby, type StandbyMode } from './standby-mode.js';
 
 type MachineEnd =
-  | { readonly kind: 'stopped' | 'removed' | 'left' }
-  | { readonly kind: 'failed'; readonly error: unknown };
+  { readonly kind: 'stopped' | 'removed' | 'left' } | { readonly kind: 'failed'; readonly error: unknown };
 
 const FROM_DISK: StartContext = { activation: null, rolledBack: null };
 
@@ -36,7 +34,7 @@ export function runMachine<Member extends MemberMode, Standby extends StandbyMod
 export class Machine<Member extends MemberMode, Standby extends StandbyMode = StandbyMode> {
   /** Resolves when the first mode is open. If it rejects, nothing is left open, and `ended` stays pending. */
   readonly started: Promise<void>;
-  readonly #end = deferred<MachineEnd>();
+  readonly #end = Promise.withResolvers<MachineEnd>();
   /** Never rejects. */
   readonly ended = this.#end.promise;
   readonly #host: MachineHost<Member, Standby>;

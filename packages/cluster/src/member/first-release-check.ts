@@ -4,7 +4,7 @@
  */
 
 import type { Disk } from '@understudy/store';
-import { deferred, withTimeout } from '@understudy/waiting';
+import { withTimeout } from '@understudy/waiting';
 import { readLogIdentity } from '@understudy/wal-level';
 import { dataDirectoryOf } from '../directory/data-directory.js';
 import { readKnownMembers } from '../directory/known-members.js';
@@ -42,8 +42,8 @@ export async function findFirstRelease(
   // The start explains a directory that cannot be read.
   const stored = await readStoredCluster(dataDir, disk).catch(() => null);
   if (stored === null) return undefined;
-  const found = deferred<string>();
-  const answered = deferred<void>();
+  const found = Promise.withResolvers<string>();
+  const answered = Promise.withResolvers<void>();
   const asked = new Set(peerUrls);
   /** `expected` is the cluster that has named the address, which may belong to another by now. */
   const check = async (answer: Answer, expected: OwnCluster | null): Promise<void> => {

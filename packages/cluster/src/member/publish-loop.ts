@@ -4,7 +4,6 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { deferred } from '@understudy/waiting';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { publishedProtocol } from '../records/cluster-version.js';
 import type { Incarnation, MemberRecord, ProtocolRange } from '../records/member-record.js';
@@ -30,7 +29,7 @@ export class PublishLoop {
   readonly #onOtherDirectory: () => void;
   readonly stop: () => void;
   #trying = false;
-  readonly #joined = deferred<void>();
+  readonly #joined = Promise.withResolvers<void>();
   /** Resolves when the cluster knows this member as it is now. Pending for ever if it is stopped before. */
   readonly joined = this.#joined.promise;
 

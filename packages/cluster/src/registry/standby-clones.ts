@@ -3,7 +3,6 @@
  * beside a clone does the holder of the registration still answer.
  */
 
-import { deferred } from '@understudy/waiting';
 import { sameUrls } from '../net/urls.js';
 import type { MemberRecord } from '../records/member-record.js';
 import type { StandbyReportRecord } from '../records/standby-record.js';
@@ -28,7 +27,7 @@ export interface StandbyClonesDeps {
 
 export class StandbyClones {
   readonly #deps: StandbyClonesDeps;
-  readonly #prompted = new Map<StandbyStream, ReturnType<typeof deferred<boolean>>>();
+  readonly #prompted = new Map<StandbyStream, PromiseWithResolvers<boolean>>();
 
   constructor(deps: StandbyClonesDeps) {
     this.#deps = deps;
@@ -57,7 +56,7 @@ export class StandbyClones {
     if (holder.lastSent === null) return true;
     const pending = this.#prompted.get(holder);
     if (pending !== undefined) return pending.promise;
-    const answer = deferred<boolean>();
+    const answer = Promise.withResolvers<boolean>();
     const timer = setTimeout(() => answer.resolve(false), ANSWER_MS).unref();
     this.#prompted.set(holder, answer);
     this.#deps.prompt(holder);

@@ -8,8 +8,7 @@ import type { StandbyReport } from '../records/standby-messages.js';
 import type { StandbyReportRecord } from '../records/standby-record.js';
 
 export type CheckedReport =
-  | { readonly ok: true; readonly report: StandbyReportRecord }
-  | { readonly ok: false; readonly text: string };
+  { readonly ok: true; readonly report: StandbyReportRecord } | { readonly ok: false; readonly text: string };
 
 const MAX_URLS = 8;
 const MAX_FOLDERS = 16;

@@ -5,7 +5,7 @@
  * process can run many.
  */
 
-import { backoffMs, deferred, sleep } from '@understudy/waiting';
+import { backoffMs, sleep } from '@understudy/waiting';
 import { newStandbyInfo, type StandbyInfo } from '../directory/standby-info.js';
 import { relationTo } from '../identity/compare.js';
 import { OlderCopies, reportsToFollow, sharesMember, withInitialDirectories } from '../identity/followed-cluster.js';
@@ -79,7 +79,7 @@ export class StandbyLoop {
   #syncedAtMs: number | null = null;
   #syncIntervalMs = DEFAULT_SYNC_INTERVAL_MS;
   #saves: Promise<void> = Promise.resolve();
-  readonly #joined = deferred<void>();
+  readonly #joined = Promise.withResolvers<void>();
   /** Resolves when a leader has registered this machine for the first time. */
   readonly joined = this.#joined.promise;
 

@@ -18,8 +18,7 @@ interface Report extends Digest {
 }
 
 export type ComparisonStep =
-  | { readonly kind: 'begin' }
-  | ({ readonly kind: 'report'; readonly index: number } & Report);
+  { readonly kind: 'begin' } | ({ readonly kind: 'report'; readonly index: number } & Report);
 
 export interface Standing {
   readonly memberId: number;

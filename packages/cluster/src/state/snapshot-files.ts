@@ -93,7 +93,7 @@ async function readStaged(disk: Disk, folder: string): Promise<StagedSnapshot | 
 async function* readChunks(disk: Disk, path: string, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
   const file = await disk.openLog(path, { readOnly: true });
   try {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const chunk = await promisify(file.read).call(file, position, CHUNK_BYTES);
       signal?.throwIfAborted();
       if (chunk === null || chunk.length === 0) return;

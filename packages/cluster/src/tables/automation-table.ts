@@ -25,8 +25,7 @@ const REMOVALS_KEPT = 64;
 type Row = keyof typeof ROWS;
 
 export type LadderOutcome =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: 'other-version' | 'unknown-member' | 'stale-term' };
+  { readonly ok: true } | { readonly ok: false; readonly reason: 'other-version' | 'unknown-member' | 'stale-term' };
 
 const DONE: LadderOutcome = { ok: true };
 

@@ -31,8 +31,7 @@ export interface TableCommand<Request = object, Outcome = object> {
 }
 
 export type PublishOutcome =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: 'unknown-member' | 'other-directory' };
+  { readonly ok: true } | { readonly ok: false; readonly reason: 'unknown-member' | 'other-directory' };
 
 const command = <Request, Outcome>(row: TableCommand<Request, Outcome>) => row;
 

@@ -1,7 +1,6 @@
 import { cpSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { deferred } from '@understudy/waiting';
 import { expect, it, vi } from 'vitest';
 import { type RunningReplica, startReplica } from '../../src/index.js';
 import { MemoryDatabase } from '../../src/state/memory-database.js';
@@ -90,7 +89,7 @@ it('a backup that fails, is aborted or times out harms neither the database nor 
   const backup = vi.spyOn(await replica.read((state) => state, WAIT), 'backup');
   backup.mockRejectedValueOnce(new Error('no space'));
   await expect(replica.backup(file)).rejects.toThrow(/no space/);
-  const [controller, stalled] = [new AbortController(), deferred<void>()];
+  const [controller, stalled] = [new AbortController(), Promise.withResolvers<void>()];
   backup.mockImplementationOnce(() => {
     controller.abort();
     return stalled.promise;
@@ -162,7 +161,7 @@ it('machines that disagree on the backup wait, and say why', SLOW, async () => {
 it('the other initial members elect no empty leader while the one that restored is down', SLOW, async () => {
   const { restoreFrom } = await backupOf('saved');
   const [a, b, c] = await machines(3);
-  const [opened, resumed] = [vi.fn(), deferred<void>()];
+  const [opened, resumed] = [vi.fn(), Promise.withResolvers<void>()];
   const state = async (): Promise<Words> => {
     opened();
     await resumed.promise;

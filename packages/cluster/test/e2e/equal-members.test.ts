@@ -111,7 +111,7 @@ it('an equal state that is serialized differently is not acted upon', { tags: ['
 it('a slow digest is suspended, and the status says so', { tags: ['slow'] }, async () => {
   class Slow extends Words {
     digest(): string {
-      for (const before = process.cpuUsage(); process.cpuUsage(before).user < 500_000; )
+      for (const before = process.cpuUsage(); process.cpuUsage(before).user < 500_000;)
         pbkdf2Sync('', '', 1000, 8, 'sha1');
       return this.list.join();
     }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { defineState } from '../../src/index.js';
 import { PartialDigest, wholeDigest } from '../../src/state/typed/digest.js';
@@ -15,7 +15,7 @@ function inParts(data: object, command?: () => void) {
   }
 }
 
-it('a restart does not change a digest', () => {
+it('a restart does not change a digest', async () => {
   const any = fc.anything({
     withMap: true,
     withSet: true,
@@ -25,7 +25,7 @@ it('a restart does not change a digest', () => {
     withNullPrototype: true,
     withBoxedValues: true,
   });
-  fc.assert(fc.property(any, (value) => wholeDigest([value]) === wholeDigest([structuredClone(value)])));
+  await fc.assert(fc.property(any, (value) => wholeDigest([value]) === wholeDigest([structuredClone(value)])));
 });
 
 it('different values have different digests, and the order of fields does not count', () => {

@@ -9,12 +9,7 @@
  * - `stopped`: `leave`, `stop` or `closeValue` was called.
  */
 export type ClusterErrorCode =
-  | 'invalid-argument'
-  | 'cannot-start'
-  | 'unavailable'
-  | 'outcome-unknown'
-  | 'lost'
-  | 'stopped';
+  'invalid-argument' | 'cannot-start' | 'unavailable' | 'outcome-unknown' | 'lost' | 'stopped';
 
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';

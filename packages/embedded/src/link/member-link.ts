@@ -112,7 +112,7 @@ export class MemberLink extends EventEmitter<{ status: []; generation: [Generati
   async #supervise(first: Attachment): Promise<void> {
     const { signal } = this.#leaving;
     let attachment: Attachment | null = first;
-    for (let pauseMs = 0; ; ) {
+    for (let pauseMs = 0; ;) {
       const sinceMs = performance.now();
       await attachment?.closed;
       this.#setStatus({ ...this.status, ready: false, reason: 'the member does not run', role: null, pid: null });

@@ -30,7 +30,7 @@ import { ROOT, run } from './installed.js';
 import { isRunning } from './observations.js';
 
 const FIXTURES = join(import.meta.dirname, '../fixtures/frameworks');
-const NEST = ['@nestjs/common@11', '@nestjs/core@11', '@nestjs/platform-express@11', 'typescript@5', '@types/node@20'];
+const NEST = ['@nestjs/common@11', '@nestjs/core@11', '@nestjs/platform-express@11', 'typescript@5', '@types/node@26'];
 const SECRET = 'the secret of this test';
 const MANAGERS = {
   npm: ['npm', 'install', '--no-audit', '--no-fund'],

@@ -34,7 +34,7 @@ export class Journal {
 
   /** In the order in which they were written. */
   all<Event extends keyof Fields>(event: Event): Entry<Event>[] {
-    for (let bytes = 1; bytes > 0; ) {
+    for (let bytes = 1; bytes > 0;) {
       bytes = readSync(this.#descriptor, this.#buffer);
       const lines = (this.#rest + this.#buffer.toString('latin1', 0, bytes)).split('\n');
       this.#rest = lines.pop() as string;

@@ -36,7 +36,7 @@ export async function* walEntries(folder: string, names: readonly string[], inde
 }
 
 function* entriesOf(file: Buffer, name: string): Generator<WalEntry> {
-  for (let at = 0; at < file.length; ) {
+  for (let at = 0; at < file.length;) {
     const where = `the record at byte ${at} of ${name}`;
     if (at + FRAME_BYTES > file.length) throw damaged(`${where} is incomplete`);
     const frame = file.readBigUInt64LE(at);

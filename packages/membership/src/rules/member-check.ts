@@ -48,8 +48,7 @@ export type RefusalReason =
   | 'two-voters';
 
 export type CheckResult =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: RefusalReason; readonly text: string };
+  { readonly ok: true } | { readonly ok: false; readonly reason: RefusalReason; readonly text: string };
 
 export interface CheckOptions {
   /** etcd's `--strict-reconfig-check`: refuses changes that would endanger the quorum. Default true. */

@@ -55,7 +55,7 @@ export class SortedRuns<T> {
   }
 
   private sink(heap: number[], from: number): void {
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       let first = at;
       for (let child = 2 * at + 1; child <= 2 * at + 2 && child < heap.length; child++) {
         if (this.before(heap[child] as number, heap[first] as number)) first = child;

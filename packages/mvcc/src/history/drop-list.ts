@@ -56,7 +56,7 @@ export function applyDropList(list: Uint8Array, state: KvState, sum: RunningSum)
   const view = viewOf(list);
   if (view.getUint32(VERSION_AT, true) !== FORMAT_VERSION) return;
   if (view.getUint32(0, true) !== crc32(list.subarray(VERSION_AT))) return;
-  for (let at = HEADER_BYTES; at < list.length; ) {
+  for (let at = HEADER_BYTES; at < list.length;) {
     const end = at + NAME_AT + view.getUint32(at + LENGTH_AT, true);
     const key = keyOf(list.subarray(at + NAME_AT, end));
     dropUpTo(state, sum, key, view.getFloat64(at, true), view.getUint32(at + SUB_AT, true));

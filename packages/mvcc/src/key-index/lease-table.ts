@@ -146,7 +146,7 @@ export class LeaseTable {
 
   /** The keys of a lease, the last attached first. None may be attached or detached meanwhile. */
   *keysOf(lease: Lease): Generator<KeyEntry> {
-    for (let id = lease.firstKey; id !== NO_KEY; ) {
+    for (let id = lease.firstKey; id !== NO_KEY;) {
       const entry = this.keys.entry(id);
       id = entry.nextOnLease;
       yield entry;

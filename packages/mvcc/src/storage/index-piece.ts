@@ -158,7 +158,7 @@ export class PieceReader {
     const namesAt = HEADER_BYTES + view.getUint32(Header.rows, true) * ROW_BYTES;
     const notesAt = namesAt + view.getUint32(Header.nameBytes, true);
     const page = state.index.append(bytes.subarray(HEADER_BYTES, namesAt), bytes.subarray(namesAt, notesAt));
-    for (let at = notesAt; at < bytes.length; ) {
+    for (let at = notesAt; at < bytes.length;) {
       const row = view.getUint32(at, true);
       const end = at + NOTE_BYTES + view.getUint32(at + 4, true) * VERSION_BYTES;
       if (row < page.length) this.complete(new KeyEntry(page, row), view, at, end);

@@ -44,7 +44,7 @@ export class IndexSave {
 
   private visit(from: string, maxVersions: number): void {
     const cursor = new KeyCursor(this.state.index, from, END_OF_KEYS);
-    for (let left = maxVersions; left > 0 && this.writer.hasRoom; ) {
+    for (let left = maxVersions; left > 0 && this.writer.hasRoom;) {
       const entry = cursor.next();
       if (entry === null) {
         this.resumeAt = null;

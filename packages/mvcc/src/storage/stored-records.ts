@@ -51,7 +51,7 @@ export class StoredRecords {
   *versions(maxKeys: number, fromKey = ''): Generator<readonly StoredVersion[], void> {
     const walk = new VersionWalk(fromKey);
     const end = this.state.log.first;
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const versions: StoredVersion[] = [];
       isDone = walk.step(this.state.index, maxKeys, (entry, from, to) => {
         const { key } = entry;

@@ -17,7 +17,7 @@ const ESCAPES: Readonly<Record<number, string>> = {
 
 export function quote(data: Uint8Array): string {
   let text = '';
-  for (let at = 0; at < data.length; ) {
+  for (let at = 0; at < data.length;) {
     const length = characterLength(data, at);
     text += length === 0 ? `\\x${hex(data[at] as number, 2)}` : quoteCharacter(codePoint(data, at, length));
     at += Math.max(1, length);

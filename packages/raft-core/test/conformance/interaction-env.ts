@@ -229,7 +229,7 @@ export class InteractionEnv {
   }
 
   private stabilize(members: readonly ScriptMember[]): void {
-    for (let done = false; !done; ) {
+    for (let done = false; !done;) {
       done = true;
       const forEach = (due: (member: ScriptMember) => boolean, title: string, work: (member: ScriptMember) => void) => {
         for (const member of members) {

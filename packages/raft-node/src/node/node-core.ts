@@ -129,7 +129,7 @@ export class NodeCore<Result, Local> {
   scanUnapplied(afterIndex: number, visit: (data: Uint8Array, index: number) => void): boolean {
     if (this.#halted) return false;
     const { raw, unapplied } = this.#components;
-    for (let scanned = Math.max(afterIndex, this.applied); scanned < this.commit; ) {
+    for (let scanned = Math.max(afterIndex, this.applied); scanned < this.commit;) {
       const kept = raw.state === StateType.Leader ? unapplied.slice(scanned + 1, this.commit, raw.term) : null;
       const entries = kept ?? raw.committedAfter(scanned, this.#options.applyTurnBytes);
       if (typeof entries === 'string') return false;

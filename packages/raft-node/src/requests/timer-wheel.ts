@@ -61,7 +61,7 @@ export class TimerWheel {
     const head = this.#slots[this.#now % SLOTS] as SlotHead;
     // Taken out first: what `end` calls may end other items of this slot, and add new ones.
     const due: Waiter[] = [];
-    for (let item = head.next as Waiter; item !== head; ) {
+    for (let item = head.next as Waiter; item !== head;) {
       const following = item.next as Waiter;
       // Others are whole rounds of the ring away.
       if (item.deadline <= this.#now) {

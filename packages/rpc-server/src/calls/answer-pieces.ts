@@ -24,8 +24,7 @@ type Elements = readonly (object | string)[];
 
 /** Some fields of a message together, or one field that is divided. */
 type Part =
-  | { readonly fields: object }
-  | { readonly fields: null; readonly field: FieldDescriptor; readonly value: object };
+  { readonly fields: object } | { readonly fields: null; readonly field: FieldDescriptor; readonly value: object };
 
 /** Null is behind a piece that took long to read or to encode, however small it is: other work must run now. */
 type Pieces<Piece> = Generator<Piece | null, void>;

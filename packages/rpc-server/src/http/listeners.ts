@@ -140,7 +140,7 @@ export const listenOnSystem: Listen = async (server, { host, port, path }) => {
   });
 };
 
-/** Node 20 would cut the path, and listen at the shorter one. */
+/** Node's own error does not name the limit. */
 function refuseLongPath(path: string): void {
   const bytes = Buffer.byteLength(path);
   if (bytes <= MAX_SOCKET_PATH_BYTES || process.platform === 'win32') return;

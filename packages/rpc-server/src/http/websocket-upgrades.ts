@@ -9,7 +9,7 @@ import { Server as TlsServer } from 'node:tls';
 export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
 export function onWebSocket(server: Server, listener: UpgradeListener): void {
-  // Node 26 needs this, since it reads the body of an upgrade itself. Node 20 and early versions of 22 and 24 ignore it.
+  // Node 26 needs this, since it reads the body of an upgrade itself. Early versions of 22 and 24 ignore it.
   Object.assign(server, { shouldUpgradeCallback: offersWebSocket });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     if (offersWebSocket(request)) listener(request, socket, head);

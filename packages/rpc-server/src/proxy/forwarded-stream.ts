@@ -200,7 +200,7 @@ class MessageBoundary {
   }
 
   push(chunk: Uint8Array): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#prefixBytes < GRPC_PREFIX_BYTES) {
         // The first byte is the compression flag.
         if (this.#prefixBytes > 0) this.#length = this.#length * 256 + (chunk[at] as number);

@@ -22,7 +22,7 @@ export class WebSocketBoundary {
   }
 
   push(chunk: Uint8Array): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#length > 0) {
         const skipped = Math.min(this.#length, chunk.length - at);
         this.#length -= skipped;

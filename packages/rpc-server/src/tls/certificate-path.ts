@@ -43,7 +43,7 @@ export function pathFault(sent: readonly X509Certificate[], rules: CertificateRu
 /** Each certificate is followed by the first candidate that has signed it. */
 function chainOf(leaf: X509Certificate, candidates: readonly X509Certificate[]): X509Certificate[] {
   const chain = [leaf];
-  for (let last = leaf; ; ) {
+  for (let last = leaf; ;) {
     const isNew = ({ raw }: X509Certificate): boolean => !chain.some((one) => one.raw.equals(raw));
     const issuer = candidates.find((one) => last.checkIssued(one) && isNew(one) && last.verify(one.publicKey));
     if (issuer === undefined) return chain;

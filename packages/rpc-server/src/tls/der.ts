@@ -13,7 +13,7 @@ export interface DerElement {
 
 /** The elements that follow each other in `bytes`. Throws a RangeError if one is incomplete. */
 export function* elementsOf(bytes: Buffer): Generator<DerElement, undefined> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes.readUInt8(at + 1);
     const lengthBytes = first < 0x80 ? 0 : first - 0x80;
     const start = at + 2 + lengthBytes;

@@ -35,8 +35,7 @@ export const givePassword = command<{ readonly user: string; readonly passwordHa
 
 /** The entry's index is part of the token, so that a member that is behind can wait until it has applied the grant. */
 export type GrantOutcome =
-  | { readonly ok: true; readonly index: number }
-  | { readonly ok: false; readonly reason: AuthReason };
+  { readonly ok: true; readonly index: number } | { readonly ok: false; readonly reason: AuthReason };
 
 export const grantToken = command({
   kind: 42,

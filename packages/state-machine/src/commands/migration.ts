@@ -8,8 +8,7 @@ import { type AppliedState, type Command, command, tableCommand } from './comman
 import { addHistory, addLeases, enterPhase, type Progress, prove } from './migration-steps.js';
 
 export type MigrationOutcome =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: 'migration-refused'; readonly why: string };
+  { readonly ok: true } | { readonly ok: false; readonly reason: 'migration-refused'; readonly why: string };
 
 /** Of a change, beside its key and its value. */
 const CHANGE_BYTES = 64;

@@ -177,7 +177,7 @@ export class IndexMaintenance {
 
   async #check(unread: UnreadCheck): Promise<void> {
     try {
-      for (let more = true; more; ) {
+      for (let more = true; more;) {
         const outcome = (await promisify(unread.next).call(unread, CHECKED_RECORDS)) as CheckOutcome;
         if (outcome.damage !== null) this.onDamage(findingOf(outcome.damage));
         more = outcome.more;

@@ -80,7 +80,7 @@ export class ReceivedRecords implements StoreCursor {
 
   async #receive(): Promise<readonly ReceivedRecord[]> {
     const batch: ReceivedRecord[] = [];
-    for (let bytes = 0; batch.length === 0 || (bytes < BATCH_BYTES && batch.length < BATCH_RECORDS); ) {
+    for (let bytes = 0; batch.length === 0 || (bytes < BATCH_BYTES && batch.length < BATCH_RECORDS);) {
       const { done, value: chunk } = await this.#chunks.next();
       if (done === true) {
         this.#decoder.end();

@@ -69,7 +69,7 @@ export class RecordRepair {
       if (value !== undefined && database.mvcc.stored.expects({ key, value })) findings.remove(key);
     }
     for (const source of sources) {
-      for (let isUseful = true; isUseful; ) {
+      for (let isUseful = true; isUseful;) {
         const wanted = keys.filter((key) => findings.has(key));
         if (wanted.length === 0) break;
         const copies = await source.get(wanted).catch(() => null);

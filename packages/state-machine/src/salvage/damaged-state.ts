@@ -80,7 +80,7 @@ export class DamagedState implements RecordSource {
 
   /** All records in key order from `gte` on, including the corrupt ones. */
   async *records(gte: Uint8Array): AsyncGenerator<FoundRecord> {
-    for (let page = await this.store.read(gte); page.length > 0; ) {
+    for (let page = await this.store.read(gte); page.length > 0;) {
       for (const stored of page) {
         const found = await this.#resolve(stored);
         if (found !== null) yield found;

@@ -148,7 +148,7 @@ class Assembler {
     const missing = new Map(versions.map((version) => [nameOf(version.key), version]));
     for (const copy of this.copies) {
       // An answer may be partial, so a copy is asked for as long as it helps.
-      for (let before = -1; missing.size !== before; ) {
+      for (let before = -1; missing.size !== before;) {
         before = missing.size;
         const keys = [...missing.values()].filter(({ holders }) => holders & copy.bit).map(({ key }) => key);
         if (keys.length > 0) yield* (await copy.get(keys)).filter(({ key }) => missing.delete(nameOf(key)));

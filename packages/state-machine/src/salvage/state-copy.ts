@@ -44,7 +44,7 @@ export class StateCopy {
   }
 
   async *#scan(gte: Uint8Array, lt: Uint8Array): AsyncGenerator<StoreRecord, undefined> {
-    for (let from = gte; ; ) {
+    for (let from = gte; ;) {
       const page = await this.#ask(() => this.source.scan(from));
       if (page.length === 0) return;
       for (const record of page) {

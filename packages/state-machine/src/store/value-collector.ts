@@ -101,7 +101,7 @@ export class ValueCollector {
     this.#kept.clear();
     // The emptiest first: they make room for the others.
     const uses = worthEmptying(await this.#uses(), maxLeftBytes).sort((a, b) => a.bytes - b.bytes);
-    for (let waiting = uses; waiting.length > 0; ) {
+    for (let waiting = uses; waiting.length > 0;) {
       const emptied = await this.#emptySome(waiting);
       waiting = waiting.filter((use) => !emptied.includes(use));
     }
@@ -178,7 +178,7 @@ export class ValueCollector {
 
   /** Each step frees at least what it has written to other files, so the space needed is independent of the file's size. */
   async #emptyFromEnd(use: Use): Promise<void> {
-    for (let left = await this.#segmentsOf(use); ; ) {
+    for (let left = await this.#segmentsOf(use); ;) {
       await this.#retire([use], Math.max(0, ...left.map(({ end }) => end)));
       if (left.length === 0 || this.#kept.has(use.file)) return;
       const usable = await this.#usableBytes(left);
@@ -237,9 +237,9 @@ export class ValueCollector {
   async #move(range: StoreRange, isMoved: (stored: StoreRecord) => boolean): Promise<void> {
     const { files, prefix, rewrite } = this.deps;
     for await (const stored of this.#stored(range)) {
-      for (let rest = stored.filter(isMoved); rest.length > 0; ) {
+      for (let rest = stored.filter(isMoved); rest.length > 0;) {
         let records: readonly StoreRecord[] = [];
-        for (let bytes = 0; bytes < REWRITE_BYTES && records.length < rest.length; ) {
+        for (let bytes = 0; bytes < REWRITE_BYTES && records.length < rest.length;) {
           const read = await readValues(files, prefix, rest.slice(records.length));
           bytes += sum(read.map(({ value }) => value.length));
           records = records.concat(read);
@@ -255,7 +255,7 @@ export class ValueCollector {
     const [last] = await this.#read({ ...range, reverse: true }, 1);
     if (last === undefined) return;
     // The end is fixed, or the scan could follow new writes forever.
-    for (let rest = { ...range, lt: keyAfter(last.key) }; ; ) {
+    for (let rest = { ...range, lt: keyAfter(last.key) }; ;) {
       const records = await this.#read(rest, RECORDS_A_STEP);
       if (records.length === 0) return;
       rest = { ...rest, gte: keyAfter((records.at(-1) as StoreRecord).key) };

@@ -71,7 +71,7 @@ export async function readValues(
 ): Promise<readonly StoreRecord[]> {
   const records: StoreRecord[] = [];
   const spans: Span[] = [];
-  for (let bytes = 0; records.length < stored.length && bytes < stepBytes; ) {
+  for (let bytes = 0; records.length < stored.length && bytes < stepBytes;) {
     const { key, value } = stored[records.length] as StoreRecord;
     const place = key[0] === prefix ? decodePointer(value) : null;
     const record = { key, value: place === null ? value : NO_BYTES };

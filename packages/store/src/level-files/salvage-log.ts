@@ -33,7 +33,7 @@ export function* batchesOfLog(log: Buffer): Generator<readonly SalvagedWrite[]> 
 function* piecesOf(log: Buffer): Generator<Piece> {
   for (let from = 0; from < log.length; from += BLOCK_BYTES) {
     const block = log.subarray(from, from + BLOCK_BYTES);
-    for (let at = 0; at + HEADER_BYTES <= block.length; ) {
+    for (let at = 0; at + HEADER_BYTES <= block.length;) {
       const statedEnd = endOfPiece(block, at);
       const isIntact =
         statedEnd <= block.length &&

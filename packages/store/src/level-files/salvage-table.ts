@@ -28,7 +28,7 @@ export function writesOfBlock(table: Uint8Array, handle: BlockHandle): SalvagedW
   const block = Buffer.from(content.buffer, content.byteOffset, content.length);
   const reader = new ByteReader(block, 0, block.length - 4 - 4 * readU32(block, block.length - 4));
   const writes: SalvagedWrite[] = [];
-  for (let stored = Buffer.alloc(0); !reader.done; ) {
+  for (let stored = Buffer.alloc(0); !reader.done;) {
     const [shared, unshared, valueBytes] = [reader.varint(), reader.varint(), reader.varint()];
     const valueAt = reader.at + unshared;
     const tagAt = shared + unshared - TAG_BYTES;

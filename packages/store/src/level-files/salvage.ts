@@ -57,7 +57,7 @@ class DamagedLevel implements DamagedStore {
   }
 
   async read(gte: Uint8Array): Promise<readonly SalvagedKey[]> {
-    for (let from = Buffer.from(gte).toString('latin1'); ; ) {
+    for (let from = Buffer.from(gte).toString('latin1'); ;) {
       const runs = this.#runs.filter(({ lastKey }) => lastKey >= from);
       const looseAt = lowerBound(this.#loose, from);
       let last = this.#loose.slice(looseAt, looseAt + LOOSE_WRITES_A_READ).at(-1)?.key;
@@ -141,7 +141,7 @@ async function readSpan(path: string, from: number, to: number): Promise<Buffer>
   const span = Buffer.alloc(to - from);
   const file = await open(path);
   try {
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const { bytesRead } = await file.read(span, at - from, to - at, at).catch((error: NodeJS.ErrnoException) => {
         if (error.code !== 'EIO') throw error;
         return { bytesRead: 0 };

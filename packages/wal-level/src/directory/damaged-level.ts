@@ -86,7 +86,7 @@ export async function setAside(disk: Disk, path: string, release: () => Promise<
 }
 
 async function copyIntact(source: DamagedStore, target: Store): Promise<void> {
-  for (let from = Uint8Array.of(0); ; ) {
+  for (let from = Uint8Array.of(0); ;) {
     const page = await source.read(from);
     const last = page.at(-1);
     if (last === undefined) return;

@@ -8,9 +8,7 @@ import type { InstallIntent, LogWrite } from '@understudy/raft-node';
 import type { StoredRecovery } from '../records/log-state.js';
 
 export type InstallChange =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'begin'; readonly intent: InstallIntent }
-  | { readonly kind: 'end' };
+  { readonly kind: 'none' } | { readonly kind: 'begin'; readonly intent: InstallIntent } | { readonly kind: 'end' };
 
 const NO_CHANGE: InstallChange = Object.freeze({ kind: 'none' });
 

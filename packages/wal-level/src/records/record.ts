@@ -34,8 +34,7 @@ export function describeFault(fault: RecordFault): string {
 }
 
 export type RecordRead<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly reason: RecordFault };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly reason: RecordFault };
 
 /** An entry that was read, with the link in its record. */
 export interface EntryRead {

@@ -64,7 +64,7 @@ export class SegmentScan {
     this.#previous = segment;
     const marks = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let end = 0;
-    for (let at = 0; at >= 0; ) {
+    for (let at = 0; at >= 0;) {
       const frame = readFrame(bytes, at, this.#mark);
       if (frame !== null && (frame.sequence > this.#sequence || this.#replacesHeld(frame))) {
         if (at > end) this.#note(segment, `bytes ${end} to ${at - 1} are not readable`);
@@ -132,7 +132,7 @@ function missingWrites(first: number, last: number, at: number): string {
  * its own; this finds the place of a damaged one, or that of a write that a crash has interrupted at a segment's end.
  */
 export function findBrokenValues(segment: number, bytes: Uint8Array, mark: Uint8Array): SegmentFault | null {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const frame = readFrame(bytes, at, mark);
     if (frame === null) return null;
     if (!hasWholeValues(bytes, frame)) return { segment, detail: `the write at byte ${at} fails its checksum` };

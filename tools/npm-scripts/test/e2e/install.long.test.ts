@@ -67,8 +67,7 @@ const MANAGERS: readonly Manager[] = [
   { name: 'npm', command: ['npm'], add: 'install' },
   { name: 'yarn 1', command: ['npx', '--yes', 'yarn@1'], add: 'add' },
   { name: 'pnpm 10', command: ['npx', '--yes', 'pnpm@10'], add: 'add', allowed: pnpm10 },
-  // It needs a newer Node than this repository.
-  { name: 'pnpm 11', command: ['npx', '--yes', '-p', 'node@24', '-p', 'pnpm@11', 'pnpm'], add: 'add', allowed: pnpm },
+  { name: 'pnpm 11', command: ['npx', '--yes', 'pnpm@11'], add: 'add', allowed: pnpm },
   { name: 'pnpm 12', command: ['npx', '--yes', 'pnpm@12'], add: 'add', allowed: pnpm },
 ];
 
@@ -144,7 +143,7 @@ describe('docs/install.md, in an empty home directory', { timeout: 2 * INSTALL_M
   );
 
   it('installs from a git URL with npm 12', async () => {
-    const npm12 = `PATH=$(npx --yes -p node@24 -p npm@12 -c 'echo "$PATH"') npm_config_prefix=~/npm12`;
+    const npm12 = `PATH=$(npx --yes -p npm@12 -c 'echo "$PATH"') npm_config_prefix=~/npm12`;
     await shell(`mkdir -p ~/npm12/lib; cd; ${npm12} ${blocks.find((block) => block.includes('git+'))}`);
     await addLearner(home('npm12/bin/understudy'), home('npm12/bin/understudyctl'));
   });

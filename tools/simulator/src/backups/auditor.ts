@@ -46,7 +46,7 @@ export class Auditor {
   /** Lets the time pass, and tests the status of each cluster now and then. */
   async watch(ms: number): Promise<void> {
     const { site } = this;
-    for (const untilMs = site.clock.now + ms; site.clock.now < untilMs; ) {
+    for (const untilMs = site.clock.now + ms; site.clock.now < untilMs;) {
       await site.run(Math.min(untilMs - site.clock.now, site.random.integer(...POLL_MS)));
       for (const cluster of site.running) await this.testStatus(cluster);
     }

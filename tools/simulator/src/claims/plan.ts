@@ -14,15 +14,7 @@ export const HAZARDS = [...DEFECTS, ...LINK_FAULTS, 'disk-fills', 'machine-down'
 export type Hazard = (typeof HAZARDS)[number];
 
 export type TrialKind =
-  | 'tolerance'
-  | 'healthy'
-  | 'zone'
-  | 'takeover'
-  | 'removal'
-  | 'rollout'
-  | 'recovery'
-  | 'clone'
-  | 'address-reuse';
+  'tolerance' | 'healthy' | 'zone' | 'takeover' | 'removal' | 'rollout' | 'recovery' | 'clone' | 'address-reuse';
 
 export interface ClaimsSetup {
   readonly seed: number;

@@ -70,7 +70,7 @@ const EPISODES = [lostDisk, lostDisk, hungDisk, fullDisk, sleepingLeader, restle
 /** One episode after the other, from `fromMs` on. */
 export function wear(random: Random, setup: LifeSetup, fromMs: number): LifeFault[] {
   const faults: LifeFault[] = [];
-  for (let at = fromMs; at < setup.safetyMs; ) {
+  for (let at = fromMs; at < setup.safetyMs;) {
     const episode = random
       .pick(EPISODES)(random, setup)
       .map((fault) => ({ ...fault, at: at + fault.at }));

@@ -204,7 +204,7 @@ export class Fleet extends BaseFleet<Machine, FleetEvents> {
     const { log } = this.leading;
     const to = log.lastIndex() + 1;
     let count = 0;
-    for (let from = log.firstIndex(); from < to; ) {
+    for (let from = log.firstIndex(); from < to;) {
       const entries = log.entries(from, to, LOG_BYTES);
       if (entries === 'pending') await this.done(promisify(log.fetch).call(log, from, to, LOG_BYTES));
       else if (typeof entries === 'string') throw new Error(`entry ${from} of the leader is ${entries}`);

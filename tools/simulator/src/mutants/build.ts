@@ -90,7 +90,7 @@ export async function bundle(mutant: Mutant, entry: string | StdinOptions): Prom
       bundle: true,
       format: 'esm',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       conditions: ['@understudy/source'],
       // It has a native part, so it must be loaded from where it is installed.
       alias: { level: LEVEL },

@@ -93,7 +93,7 @@ function inThread(
       if (report.kind === 'takes') seed = report.seed;
       else onRun(report.simulatedMs);
     });
-    worker.on('error', (cause) => {
+    worker.on('error', (cause: Error) => {
       reject(new Error(`the thread that ran seed ${seed} ended: ${cause.message}`, { cause }));
     });
     worker.on('exit', (code) => reject(new Error(`the thread that ran seed ${seed} exited with code ${code}`)));

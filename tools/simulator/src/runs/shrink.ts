@@ -37,7 +37,7 @@ export async function shrink<P extends AnyPlan>(
   let size = Math.max(1, best.plan.faults.length >> 1);
   while (size >= 1 && runs < maxRuns) {
     let removed = false;
-    for (let from = 0; from < best.plan.faults.length && runs < maxRuns; ) {
+    for (let from = 0; from < best.plan.faults.length && runs < maxRuns;) {
       const faults = without(best.plan.faults, from, size);
       if (await attempt({ ...best.plan, faults })) removed = true;
       else from += size;

@@ -6,30 +6,25 @@ import type { Worker } from 'node:worker_threads';
 
 const CHECKS_PER_LIMIT = 100;
 
-/** Node 20 reports CPU time only for the process, so each watched thread is charged an equal share. */
-let watchedThreads = 0;
-
 /** Calls `onHang` while the worker has spent more than `limitMs` since its last message. Ends with the worker. */
 export function watchForHang(worker: Worker, limitMs: number, onHang: () => void): void {
-  let last = timesOf(worker);
+  let lastMs = 0;
   let spentMs = 0;
-  const timer = setInterval(() => {
-    const now = timesOf(worker);
-    spentMs += (now.cpuMs - last.cpuMs) / watchedThreads + (now.idleMs - last.idleMs);
-    last = now;
+  const count = (nowMs: number): void => {
+    spentMs += Math.max(0, nowMs - lastMs);
+    lastMs = nowMs;
     if (spentMs > limitMs) onHang();
-  }, limitMs / CHECKS_PER_LIMIT);
-  watchedThreads++;
+  };
+  // The query fails if the worker has just ended.
+  const timer = setInterval(() => timeOf(worker).then(count, () => undefined), limitMs / CHECKS_PER_LIMIT);
   worker.on('message', () => {
     spentMs = 0;
   });
-  worker.once('exit', () => {
-    clearInterval(timer);
-    watchedThreads--;
-  });
+  worker.once('exit', () => clearInterval(timer));
 }
 
-function timesOf(worker: Worker): { readonly cpuMs: number; readonly idleMs: number } {
-  const { user, system } = process.cpuUsage();
-  return { cpuMs: (user + system) / 1_000, idleMs: worker.performance.eventLoopUtilization().idle };
+/** The milliseconds in which the worker has computed or has been idle. */
+async function timeOf(worker: Worker): Promise<number> {
+  const { user, system } = await worker.cpuUsage();
+  return (user + system) / 1_000 + worker.performance.eventLoopUtilization().idle;
 }

@@ -10,8 +10,7 @@ import { Option } from 'commander';
  * and as seconds by an `interval`. A `list` and `urls` are separated by commas, the settings of a `policy` by spaces.
  */
 export type FlagKind =
-  | ('text' | 'list' | 'urls' | 'policy' | 'boolean')
-  | ('count' | 'integer' | 'milliseconds' | 'duration' | 'interval');
+  ('text' | 'list' | 'urls' | 'policy' | 'boolean') | ('count' | 'integer' | 'milliseconds' | 'duration' | 'interval');
 
 export type FlagValue = string | number | boolean;
 

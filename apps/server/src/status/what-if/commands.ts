@@ -30,8 +30,7 @@ import { NEW_MEMBER, standbyAt, withChange, withTables } from './table-changes.j
 
 /** `text` is what the command does, or why it is refused. */
 export type Tried =
-  | { readonly ok: true; readonly text: string; readonly model: Model }
-  | { readonly ok: false; readonly text: string };
+  { readonly ok: true; readonly text: string; readonly model: Model } | { readonly ok: false; readonly text: string };
 
 type Command = (model: Model, command: WhatIfCommand, options: CheckOptions) => Tried;
 type MemberCommand = (model: Model, member: ModelMember, command: WhatIfCommand, options: CheckOptions) => Tried;

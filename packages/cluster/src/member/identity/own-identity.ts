@@ -50,7 +50,7 @@ export async function votesAlone(log: WalLevel, state: Pick<MemberState, 'applie
   let { confState } = state;
   if (hasOtherVoter(confState)) return false;
   const end = log.lastIndex() + 1;
-  for (let next = state.applied.index + 1; next < end; ) {
+  for (let next = state.applied.index + 1; next < end;) {
     const entries = log.entries(next, end, READ_BYTES);
     if (entries === 'pending') {
       await promisify(log.fetch).call(log, next, end, READ_BYTES);

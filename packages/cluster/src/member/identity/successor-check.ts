@@ -5,7 +5,7 @@
  */
 
 import type { RaftNode, Transport } from '@understudy/raft-node';
-import { deferred, withTimeout } from '@understudy/waiting';
+import { withTimeout } from '@understudy/waiting';
 import type { WalLevel } from '@understudy/wal-level';
 import type { KnownMembers } from '../../directory/known-members.js';
 import { ReplacedMark, type Successor } from '../../directory/replaced-mark.js';
@@ -141,7 +141,7 @@ export class SuccessorCheck {
   #ask(): Survey {
     const { options, dials } = this.#deps;
     const answers: Answer[] = [];
-    const led = deferred<void>();
+    const led = Promise.withResolvers<void>();
     const asked = [...new Set([...this.#own.peerUrls, ...options.namedUrls])].map(async (url) => {
       answers.push(...(await surveyAddresses([url], dials().peer)));
       if (namesOwnLeader(this.#own, answers)) led.resolve();

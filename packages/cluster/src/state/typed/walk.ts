@@ -73,7 +73,7 @@ export class Walk {
 
   /** Visits about this many values. Returns whether the walk is complete. Throws what a getter in the data throws. */
   advance(values: number): boolean {
-    for (const limit = this.#work + values; this.result === null && this.#work < limit; ) {
+    for (const limit = this.#work + values; this.result === null && this.#work < limit;) {
       const frame = this.#stack.at(-1) as Frame;
       const next = frame.parts.next();
       if (next.done) this.#leave(frame);

@@ -1,4 +1,5 @@
-// The manual promises every future Node. These are the tests of the code that depends most on its HTTP, TLS and V8.
+// The manual promises every future Node, and the code still runs on 22 and 24. These are the tests of the code that
+// depends most on Node's HTTP, TLS and V8.
 import { execFile } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -15,11 +16,11 @@ const TESTS = [
 
 const run = promisify(execFile);
 
-it('the ports, the peer transport and typed states work on the newest Node', { timeout: 1_800_000 }, async () => {
-  const found = await run('npx', ['--yes', '--package=node@latest', 'node', '--print', 'process.execPath']);
+it.for(['22', '24', 'latest'])('ports, peers and typed states work on Node %s', { timeout: 1_800_000 }, async (tag) => {
+  const found = await run('npx', ['--yes', `--package=node@${tag}`, 'node', '--print', 'process.execPath']);
   const node = found.stdout.trim();
   const { stdout: version } = await run(node, ['--version']);
-  expect(Number.parseInt(version.slice(1), 10)).toBeGreaterThanOrEqual(26);
+  expect(Number.parseInt(version.slice(1), 10)).toBeGreaterThanOrEqual(Number(tag) || 26);
 
   const vitest = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--reporter=dot', ...TESTS];
   // Without this run's own variables, the inner run has no long tests.

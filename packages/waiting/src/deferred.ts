@@ -1,8 +1,0 @@
-/** `Promise.withResolvers`, which Node 20 lacks, for a promise that never rejects. */
-export function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
-  let resolve!: (value: T) => void;
-  const promise = new Promise<T>((settle) => {
-    resolve = settle;
-  });
-  return { promise, resolve };
-}
