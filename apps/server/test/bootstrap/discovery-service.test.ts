@@ -59,8 +59,9 @@ async function memberNames(server: RunningServer): Promise<string[]> {
 it('members that come first make the cluster, later ones are refused, and a restart sends no request', async () => {
   await put('/_etcd/registry/t-1/_config/size', '2');
   const [one, two, three] = (await freePorts(3)) as [number, number, number];
-  const [first] = await Promise.all([start('d1', 't-1', one), start('d2', 't-1', two)]);
-  await waitUntil('both are members', async () => (await memberNames(first)).join() === 'd1,d2');
+  for (const server of await Promise.all([start('d1', 't-1', one), start('d2', 't-1', two)])) {
+    await waitUntil('it has bootstrapped', async () => (await memberNames(server)).join() === 'd1,d2');
+  }
   await expect(start('d3', 't-1', three)).rejects.toThrow('--discovery-token: the cluster has its 2 members already');
   expect(existsSync(join(directory, 'd3'))).toBe(false);
   await Promise.all(servers.splice(0).map((server) => server.stop()));
