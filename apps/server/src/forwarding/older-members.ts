@@ -1,6 +1,7 @@
 /**
  * A member of release 0.2.0 ignores a forwarded certificate. With authentication enabled, it would tell the caller that it has
- * no user, and no client tries another endpoint after that. So such a caller is not forwarded to it.
+ * no user, and no client tries another endpoint after that. So a call without a token is not forwarded to it. The exception is
+ * a standby's WebSocket, whose calls are not read.
  */
 import { type Dial, fetchAnswer } from '@understudy/cluster/internal/peers';
 import { FORWARDED_HEADER } from '@understudy/rpc-server';

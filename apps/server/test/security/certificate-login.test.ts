@@ -54,11 +54,11 @@ describe.skipIf(lacks('openssl'))('a login by certificate at a standby', { tags:
     expect((await client.get(SECRET.key)).kv?.text()).toBe(SECRET.value);
   });
 
-  it('is not sent to a voter that would ignore it, while gRPC calls with a token are', async () => {
+  it('is not sent over gRPC to a voter that would ignore it, while calls with a token are served', async () => {
     const older = vi.spyOn(identity, 'acceptsChains').mockReturnValue(false);
     onTestFinished(() => older.mockRestore());
     const url = await standby();
-    expect(await loginOutcomes(url, as('root'))).toEqual(MOVES_ON);
-    expect((await loginOutcomes(url, await cluster.insider()))[0]).toBe('served');
+    expect((await loginOutcomes(url, as('root')))[0]).toBe('unavailable');
+    expect(await loginOutcomes(url, await cluster.insider())).toEqual(SERVED);
   });
 });

@@ -54,18 +54,11 @@ export function forwardUpgrade(
     close: () => socket.destroy(),
   };
   if (socket.destroyed) return pipe;
+  // The frames are not read here, and the calls may have a token. So even a member that ignores the certificate gets them.
   const caller = isNativeUpgrade(request) ? options.relay?.callerOf(socket) : undefined;
-  /** The frames are not read here, so a client is refused whether or not its calls would have a token. */
-  let refusal: string | null = null;
   const dial = (target: URL, end: DialEnd): Dialling => {
     const verified = (onward: Socket, answered: () => void): void => {
       onward.once('close', end.failed);
-      const refused = caller?.refusalAt(target) ?? null;
-      if (refused !== null) {
-        refusal = refused;
-        onward.destroy();
-        return;
-      }
       onward.once('data', (first: Buffer) => {
         answered();
         end.answered();
@@ -82,7 +75,7 @@ export function forwardUpgrade(
   };
   socket.on('error', () => socket.destroy());
   const dialling = dialStaggered(targets, dial, () =>
-    closeWith(socket, rawHttpResponse('503 Service Unavailable', refusal ?? whyNotForwarded(options))),
+    closeWith(socket, rawHttpResponse('503 Service Unavailable', whyNotForwarded(options))),
   );
   socket.once('close', dialling.destroy);
   return pipe;
