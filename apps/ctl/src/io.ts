@@ -18,9 +18,19 @@ export interface Io {
   readonly askSecret?: (prompt: string) => Promise<string>;
   /** The width of the terminal; undefined if stdout is none. */
   readonly columns?: number;
+  /** Without it, a program under a lock writes to `stdout` and `stderr`, and is stopped by every interrupt. */
+  readonly terminal?: Terminal;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Aborted when the user interrupts, so that commands that run until then can end cleanly. */
   readonly interrupted: AbortSignal;
+}
+
+/** The terminal of the process, which a program under a lock uses directly. */
+export interface Terminal {
+  readonly isStdout: boolean;
+  readonly isStderr: boolean;
+  /** Ctrl-C does not abort `Io.interrupted` until the returned function is called. That resolves to whether it was pressed. */
+  lendCtrlC(): () => Promise<boolean>;
 }
 
 /** `Io.drained` of a stream. An interrupt ends the wait. */

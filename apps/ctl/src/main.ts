@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { calledCommand } from './called-command.js';
 import { drainedOf } from './io.js';
+import { ProcessTerminal } from './lock/process-terminal.js';
 import { run } from './program.js';
 
 // How long a command may take to end after an interrupt; then the process exits.
@@ -21,13 +22,14 @@ if (calledCommand(args) === 'user' || args.some((word) => /^--[\w-]*(user|passwo
   process.title = `ctl ${calledCommand(args) ?? ''}`;
 }
 const interrupted = new AbortController();
+const isLock = calledCommand(args) === 'lock';
+const terminal = new ProcessTerminal();
 // The listener is never removed: without one, a signal would end this process and leave the program under a lock running.
-for (const signal of ['SIGINT', 'SIGTERM', ...(calledCommand(args) === 'lock' ? ['SIGHUP', 'SIGQUIT'] : [])]) {
-  process.on(signal, () => {
+for (const signal of ['SIGINT', 'SIGTERM', ...(isLock ? ['SIGHUP', 'SIGQUIT'] : [])]) {
+  process.on(signal, async () => {
+    if (signal === 'SIGINT' && (await terminal.wasForProgram())) return;
     if (interrupted.signal.aborted) process.exit(INTERRUPTED);
-    interrupted.abort();
-    const graceMs = LONG_GRACE.has(calledCommand(args)) ? LONG_GRACE_MS : GRACE_MS;
-    setTimeout(() => process.exit(INTERRUPTED), graceMs).unref();
+    interrupt();
   });
 }
 
@@ -38,7 +40,13 @@ for (const signal of ['SIGUSR1', 'SIGUSR2'] as const) process.on(signal, () => u
 for (const output of [process.stdout, process.stderr]) {
   output.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
-    process.exit(NOBODY_READS);
+    if (!isLock) process.exit(NOBODY_READS);
+    // The program is stopped in order, and the lock is released.
+    if (interrupted.signal.aborted) return;
+    process.once('exit', () => {
+      process.exitCode = NOBODY_READS;
+    });
+    interrupt();
   });
 }
 
@@ -54,11 +62,18 @@ process.exitCode = await run(args, {
   stderr: (bytes) => void process.stderr.write(bytes),
   ...(process.stdin.isTTY === true ? { askSecret } : {}),
   ...(process.stdout.isTTY === true && process.stdout.columns > 0 ? { columns: process.stdout.columns } : {}),
+  terminal,
   env: process.env,
   interrupted: interrupted.signal,
 });
 // A terminal or a pipe that stays open would keep the process running.
 if (readsStdin) process.stdin.destroy();
+
+function interrupt(): void {
+  interrupted.abort();
+  const graceMs = LONG_GRACE.has(calledCommand(args)) ? LONG_GRACE_MS : GRACE_MS;
+  setTimeout(() => process.exit(INTERRUPTED), graceMs).unref();
+}
 
 /** Reads a line from the terminal without showing it. Rejects when the terminal closes, or on Ctrl-C. */
 function askSecret(prompt: string): Promise<string> {

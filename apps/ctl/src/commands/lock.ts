@@ -25,7 +25,8 @@ export function addLockCommands(program: Command, context: RunContext): void {
       `
 The program finds UNDERSTUDY_LOCK_KEY and UNDERSTUDY_LOCK_REV in its environment (and the same as ETCD_LOCK_*).
 An interrupt sends SIGTERM to the program and its descendants, and the lock is held until they have ended; after a
-second one, or ten minutes, they are killed. If the lock is lost, they get SIGTERM, and SIGKILL ${LOSS_GRACE_MS / 1000}s later.`,
+second one, or ten minutes, they are killed. If the lock is lost, they get SIGTERM, and SIGKILL ${LOSS_GRACE_MS / 1000}s later.
+If stdin is a terminal, Ctrl-C is left to the program.`,
     );
   lock.action(async (words: string[], { ttl }: { ttl: number }) => {
     const [name, ...program_] = words;

@@ -29,24 +29,29 @@ export async function runProgram(io: Io, words: readonly string[], lock: Lock): 
   }
   const dismissWatchdog = startWatchdog(mark);
   try {
-    const child = spawn(program, args, { env, stdio: ['inherit', 'pipe', 'pipe'] });
+    const { terminal } = io;
+    const outputs = [terminal?.isStdout, terminal?.isStderr].map((isTerminal) => (isTerminal ? 'inherit' : 'pipe'));
+    const child = spawn(program, args, { env, stdio: ['inherit', ...outputs] });
     const tree = new ProcessTree(child, mark);
     // If this process cannot wait any longer, the program must not continue without the lock.
     const kill = (): void => void tree.kill();
     process.once('exit', kill);
     passOutput(child, io);
     const closed = new Promise<CtlError | undefined>((resolve) => {
-      child.once('error', (error) => resolve(new CtlError(ExitCode.error, error.message)));
+      child.once('error', (error) => resolve(new CtlError(ExitCode.error, whyNotStarted(program, error))));
       child.once('close', (code, signal) => resolve(failureOf(code, signal)));
     });
+    const takeBackCtrlC = terminal?.lendCtrlC();
     await settledOrAborted(closed, mustStop);
-    if (mustStop.aborted) await stop(tree, lock.lostSignal, program, lineWriter(io.stderr));
+    // A shell that ends at Ctrl-C leaves its background jobs running.
+    const wasPressed = takeBackCtrlC?.();
+    if (mustStop.aborted || (await wasPressed)) await stop(tree, lock.lostSignal, program, lineWriter(io.stderr));
     await settledOrAborted(closed, lock.lostSignal);
     process.removeListener('exit', kill);
     if (lock.lostSignal.aborted) {
       // A process that could not be found or killed may keep the output open.
       await settledOrAborted(closed, AbortSignal.timeout(LOSS_GRACE_MS));
-      for (const output of [child.stdout, child.stderr]) output.destroy();
+      for (const output of [child.stdout, child.stderr]) output?.destroy();
       child.unref();
       return;
     }
@@ -73,6 +78,10 @@ async function stop(tree: ProcessTree, lost: AbortSignal, program: string, say: 
 function settledOrAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
   if (signal.aborted) return Promise.resolve();
   return Promise.race([work, new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }))]);
+}
+
+function whyNotStarted(program: string, { code, message }: NodeJS.ErrnoException): string {
+  return code === 'ENOENT' ? `the program ${JSON.stringify(program)} was not found` : message;
 }
 
 /** The exit code is that of the program; if a signal ended it, 128 plus the signal's number, as in a shell. */

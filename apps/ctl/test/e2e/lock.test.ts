@@ -5,12 +5,19 @@ import { Client } from '@understudy/client';
 import { expectEventually, lacks, TestCluster } from '@understudy/testbed';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { runningProcesses } from '../../src/lock/process-table.js';
-import { startCtl, startCtlOnTerminal } from './processes.js';
+import { runCtl, startCtl, startCtlOnTerminal } from './processes.js';
 
 const START_MS = 60_000;
 /** Prints its pid, and ends by itself if a test fails. */
 const WORKER = `sh -c 'echo "pid $$"; exec sleep 100'`;
 const DEAF_WORKER = `sh -c 'trap "" TERM; echo "pid $$"; exec sleep 100'`;
+/** Survives SIGINT, and ends at the first line of input. */
+const PROMPT = `
+  let count = 0;
+  process.on("SIGINT", () => console.log("cancelled " + ++count));
+  process.stdin.once("data", () => process.exit(7));
+  console.log("ready");
+`;
 
 describe.skipIf(process.platform !== 'linux')('a program under a lock', { timeout: START_MS, tags: ['slow'] }, () => {
   let cluster: TestCluster;
@@ -23,7 +30,7 @@ describe.skipIf(process.platform !== 'linux')('a program under a lock', { timeou
     client = new Client({ endpoints: cluster.endpoints });
   }, START_MS);
   afterEach(() => {
-    ctl.kill('SIGKILL');
+    ctl?.kill('SIGKILL');
     for (const pid of running()) process.kill(pid, 'SIGKILL');
   });
   afterAll(async () => {
@@ -92,6 +99,39 @@ describe.skipIf(process.platform !== 'linux')('a program under a lock', { timeou
     await ended;
     expect(running()).toEqual([]);
     expect(await isHeld()).toBe(false);
+  });
+
+  it('fails with a plain message if it does not exist', async () => {
+    const { code, stderr } = await runCtl([`--endpoints=${cluster.endpoints.join()}`, 'lock', 'l', '--', 'ls | wc']);
+    expect({ code, stderr }).toEqual({ code: 1, stderr: 'Error: the program "ls | wc" was not found\n' });
+  });
+
+  it('is stopped if nobody reads its output, and the lock is released', async () => {
+    const ended = lock('exec yes');
+    await prints('y');
+    ctl.stdout?.destroy();
+    expect(await ended).toBe(141);
+    expect(await isHeld()).toBe(false);
+  });
+
+  it.skipIf(lacks('script'))('writes to the terminal itself', async () => {
+    expect(await lock('test -t 1 && test -t 2', startCtlOnTerminal)).toBe(0);
+  });
+
+  it.skipIf(lacks('script'))('may handle Ctrl-C and go on, as a database prompt does', async () => {
+    const ended = lock(`exec ${process.execPath} -e '${PROMPT}'`, startCtlOnTerminal);
+    await prints('ready');
+    for (const count of [1, 2, 3]) {
+      ctl.stdin?.write('\x03');
+      await prints(`cancelled ${count}`);
+    }
+    expect(await isHeld()).toBe(true);
+    ctl.stdin?.write('quit\n');
+    expect(await ended).toBe(7);
+  });
+
+  it.skipIf(lacks('script'))('is stopped on a terminal by a SIGINT that only the tool gets', async () => {
+    expect(await lock('kill -INT $PPID; exec sleep 100', startCtlOnTerminal)).toBe(143);
   });
 
   it.skipIf(lacks('script'))('may be a shell, in which Ctrl-C ends only the current command', async () => {
