@@ -3,6 +3,7 @@
 import { access, constants, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { badArgs, CtlError, describeError, ExitCode } from './exit-code.js';
+import { visible } from './output/visible-text.js';
 
 export interface MirrorState {
   /** `copy`: the destination may have some keys of `revision`. `follow`: it has everything up to `revision`. */
@@ -32,7 +33,8 @@ export async function readState(file: string, name: string): Promise<MirrorState
   const [kept, position = '', mode] = text.trim().split('\n');
   const revision = Number(position.replace(/^copy /, ''));
   if (kept !== name || !Number.isSafeInteger(revision) || revision <= 0) {
-    throw badArgs(`${file} belongs to another mirror: ${JSON.stringify(kept?.slice(0, 200))}`);
+    const other = visible(kept?.slice(0, 200) ?? '');
+    throw badArgs(`${file} belongs to another mirror: ${other}. This one is ${name}, so give another --state-file`);
   }
   return { phase: position.startsWith('copy') ? 'copy' : 'follow', revision, isExact: mode === 'exact' };
 }

@@ -387,7 +387,7 @@ describe('the state file of a mirror', () => {
         stderr = text;
       },
     });
-    await eventually(() => stderr.includes('copied: 1 puts'), 'the key is copied');
+    await eventually(() => stderr.includes('copied: 1 put,'), 'the key is copied');
     rmSync(directory, { recursive: true });
     vi.advanceTimersByTime(30_000);
     await eventually(() => stderr.includes('the state file was not written: ENOENT'), 'the failure is reported');
@@ -399,7 +399,7 @@ describe('the state file of a mirror', () => {
   it('may fail to be written while the mirror runs', async () => {
     expect(await mirror(() => mkdirSync(directory))).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('the mirror is verified: 1 keys'),
+      stderr: expect.stringContaining('the mirror is verified: 1 key,'),
     });
     expect(readFileSync(state, 'utf8')).toMatch(/^{.*}\n\d+\n$/);
   });

@@ -11,6 +11,7 @@ import { checkDirectory, type MirrorState, readState, writeState } from '../mirr
 import { integerFlag } from '../number-argument.js';
 import { quoted } from '../output/byte-text.js';
 import { type RunContext, withClient } from '../run-context.js';
+import { counted } from '../snapshots/summary.js';
 
 interface MirrorFlags {
   prefix: string;
@@ -131,7 +132,7 @@ async function mirror(context: RunContext, source: Client, destination: Client, 
     onProgress: ({ phase, puts, deletes }: MirrorProgress) => {
       written = puts + deletes;
       if (phase === 'follow') return;
-      errorLine(`copied: ${puts} puts, ${deletes} deletes`);
+      errorLine(`copied: ${counted(puts, 'put')}, ${counted(deletes, 'delete')}`);
     },
   });
   // The next run must know of a copy that this one does not finish.
@@ -178,8 +179,9 @@ async function compare(made: Mirror, errorLine: (text: string) => void): Promise
   const { keys, extraKeys, differences, examples, revision, destinationRevision } = await made.check();
   const where = `revision ${revision} here and ${destinationRevision} there`;
   if (differences === 0) {
-    const others = extraKeys === 0 ? '' : `; ${extraKeys} other keys of the destination were not compared`;
-    errorLine(`the mirror is verified: ${keys} keys, at ${where}${others}`);
+    const others =
+      extraKeys === 0 ? '' : `; the check has ignored ${counted(extraKeys, 'other key')} of the destination`;
+    errorLine(`the mirror is verified: ${counted(keys, 'key')}, at ${where}${others}`);
     return;
   }
   const list = examples.map(({ key, kind }) => `${quoted(key)} (${kind})`).join(', ');

@@ -163,7 +163,7 @@ describe('with a real server', { timeout: START_MS }, () => {
     expect(await there()).toBe('1\n2\n');
     expect(await ctl(['make-mirror', '--prefix=x/', `--state-file=${state}`, target])).toMatchObject({
       code: 128,
-      stderr: expect.stringContaining('belongs to another mirror'),
+      stderr: expect.stringMatching(/belongs to another mirror: {.*"prefix":"from\/".*give another --state-file/),
     });
   });
 
@@ -179,7 +179,7 @@ describe('with a real server', { timeout: START_MS }, () => {
     };
     await there.put('copy/own', 'x');
     await source.put('gap/1', 'x');
-    expect(await copy()).toMatchObject({ code: 0, stderr: expect.stringMatching(/verified: 1 keys.*; 1 other keys/) });
+    expect(await copy()).toMatchObject({ code: 0, stderr: expect.stringMatching(/verified: 1 key,.* 1 other key /) });
     await source.delete('gap/1');
     await source.compact((await source.put('gap/2', 'x')).header.revision);
     expect(await ctl(words)).toMatchObject({ code: 1, stderr: expect.stringContaining('add --delete-extra-keys') });
@@ -203,7 +203,7 @@ describe('with a real server', { timeout: START_MS }, () => {
       abort.abort();
       expect(await running).toMatchObject({
         code: 0,
-        stderr: expect.stringContaining('the mirror is verified: 1 keys'),
+        stderr: expect.stringContaining('the mirror is verified: 1 key,'),
       });
     } finally {
       await etcd.stop();
