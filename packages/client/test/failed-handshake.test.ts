@@ -55,6 +55,12 @@ describe('a failed handshake', () => {
     expect(await reason(frozen)).toBe(`${frozen} has not answered the handshake in time`);
   });
 
+  it('keeps the whole advice of a member, and marks a reason that it cuts', async () => {
+    const saying = (text: string) => listen(createHttp((_, response) => response.writeHead(503).end(text)));
+    expect(await reason(await saying(`${'word '.repeat(70)}end`))).toMatch(/ end\)$/);
+    expect(await reason(await saying('word '.repeat(1000)))).toMatch(/\.\.\.\)$/);
+  });
+
   it('has the reason that a member gives', async () => {
     const standby = createHttp((_, response) => response.writeHead(503).end('it knows no member\n'));
     expect(await reason(await listen(standby))).toMatch(/HTTP 503 \(it knows no member\)$/);

@@ -122,6 +122,9 @@ describe('replacing and draining', () => {
         'without n1 (0000000000000001) two voters would be left, and two stop when either fails; no more can come: there is ' +
         'no standby. First add or start a machine that can take its place, or remove n1 (0000000000000001) anyway',
     });
+    expect(checkDrain(view([voter(1), voter(2), voter(3, { answers: false })]), 1, policy())).toMatchObject({
+      text: expect.stringMatching(/First add or start a machine that can take its place$/),
+    });
     expect(checkReplace(view([voter(1), voter(2)]), { ...request, replaces: 2 }, policy())).toMatchObject({
       reason: 'two-voters',
       text: expect.stringContaining('First add the new machine as a voter, or remove n2'),

@@ -322,13 +322,18 @@ async function remove({ client }: Pick<CommandScope, 'client'>, id: number): Pro
   try {
     return await client.call(methods.memberRemove, { id });
   } catch (error) {
-    if (!(error instanceof ClientError) || etcdErrorName(error.message) !== 'memberNotEnoughStarted') throw error;
-    // etcd's text covers several reasons, and a preview names the one that applies.
+    if (!(error instanceof ClientError)) throw error;
+    const name = etcdErrorName(error.message);
+    if (name !== 'memberNotEnoughStarted' && name !== 'unhealthy') throw error;
+    // etcd's texts cover several reasons, and a preview names the one that applies.
     const preview = await client.ladder
       .whatIf({ command: { type: 'remove', machine: hexId(id) } })
       .catch(() => undefined);
     if (!preview?.refusal) throw error;
-    const text = `understudy: ${preview.refusal}; first add or start a machine that can replace it`;
+    const text =
+      name === 'unhealthy'
+        ? `${error.message} (${preview.refusal})`
+        : `understudy: ${preview.refusal}; first add or start a machine that can replace it`;
     throw new CtlError(ExitCode.error, text, { cause: error });
   }
 }

@@ -86,7 +86,7 @@ describe('leave', { timeout: 180_000 }, () => {
       at(leader.name, 'member', 'remove', asked.name),
       at(leader.name, 'leave', asked.name),
     ]);
-    expect(removal).toMatchObject({ code: 1, stderr: expect.stringContaining('unhealthy cluster') });
+    expect(removal).toMatchObject({ code: 1, stderr: expect.stringMatching(/unhealthy cluster \(without n\d/) });
     expect(leave).toMatchObject({ code: 1, stderr: expect.stringContaining('the quorum needs') });
     expect(await at(leader.name, 'put', 'key', 'value')).toMatchObject({ code: 0 });
     dead.process.start();

@@ -10,7 +10,7 @@ const REFUSED_CERTIFICATE =
   'it probably refused the client certificate (untrusted CA, expired, revoked, or name not allowed), and its log says why';
 /** How long the search for a cause may delay the failure. */
 const PROBE_TIMEOUT_MS = 1000;
-const MAX_REASON_CHARACTERS = 200;
+const MAX_REASON_CHARACTERS = 500;
 /** Answers of our own servers, which say why. */
 const OURS: ReadonlySet<number | undefined> = new Set([307, 403, 503]);
 /** The type of the frame with which every HTTP/2 server begins, and that of the frame with which it gives up. */
@@ -26,7 +26,8 @@ export async function explainRefusal(endpoint: Endpoint, response: IncomingMessa
   // The words of Go, of nginx and of Apache.
   if (!endpoint.secure && statusCode === 400 && /HTTPS|TLS|SSL/.test(body)) return new Error(servesTls(endpoint));
   const [reason = ''] = /html/.test(headers['content-type'] ?? '') ? [] : body.trim().split('\n');
-  const said = reason === '' ? '' : ` (${reason.slice(0, MAX_REASON_CHARACTERS)})`;
+  const shown = reason.length > MAX_REASON_CHARACTERS ? `${reason.slice(0, MAX_REASON_CHARACTERS)}...` : reason;
+  const said = reason === '' ? '' : ` (${shown})`;
   const text = `${endpoint.name} answered the handshake with HTTP ${statusCode}${said}`;
   if (OURS.has(statusCode) && reason !== '') return new Error(text);
   return new NoWebSocket(`${text}; it is not a client port of Understudy, or ${PROXY}`);

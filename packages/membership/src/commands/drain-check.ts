@@ -7,6 +7,7 @@ import { assess, takesPlaceOf } from '../planner/situation.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
+import { checkRemoveMember } from './remove-check.js';
 import { countJoining, countReplacements, countSuccessors, whyNoSuccessor } from './successors.js';
 
 export function checkDrain(view: ClusterView, id: number, policy: Policy = defaults()): CheckResult {
@@ -43,9 +44,10 @@ export function checkLeaving(view: ClusterView, voter: MemberView, policy: Polic
       ? 'one voter would be left to carry the cluster alone'
       : 'two voters would be left, and two stop when either fails';
   const instead = named === 0 ? 'add or start a machine that can take its place' : 'add the new machine as a voter';
+  const anyway = checkRemoveMember(view, voter.id).ok ? `, or remove ${who} anyway` : '';
   return refuse(
     'two-voters',
-    `without ${who} ${rest}; no more can come: ${whyNoSuccessor(view, policy)}. First ${instead}, or remove ${who} anyway`,
+    `without ${who} ${rest}; no more can come: ${whyNoSuccessor(view, policy)}. First ${instead}${anyway}`,
   );
 }
 
