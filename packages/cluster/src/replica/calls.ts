@@ -161,7 +161,8 @@ export class Calls<State extends ReplicaState> {
       const here = mode?.kind === 'peer' && mode.isCurrent ? mode.identified.tryHere(header, entry, timeoutMs) : null;
       let answer: IdentifiedAnswer;
       try {
-        answer = (await (here ?? this.#toLeader({ kind: 'propose-once' }, entry, timeoutMs))) as IdentifiedAnswer;
+        const local = here && (await here);
+        answer = local ?? ((await this.#toLeader({ kind: 'propose-once' }, entry, timeoutMs)) as IdentifiedAnswer);
       } catch (cause) {
         const error = toClusterError(cause);
         if (error.outcome === 'unknown') inDoubtAfter = after;

@@ -25,22 +25,23 @@ export class IdentifiedProposals {
 
   /**
    * Null if only a confirmed leader can decide. A new command must not enter the log just behind the last upgrade, where it
-   * would run before the entry that adds its fields.
+   * would run before the entry that adds its fields. It resolves to null if the entry met older code that had just started.
    */
-  tryHere(header: CommandHeader, entry: Uint8Array, timeoutMs: number): Promise<IdentifiedAnswer> | null {
+  tryHere(header: CommandHeader, entry: Uint8Array, timeoutMs: number): Promise<IdentifiedAnswer | null> | null {
     if (this.#isLacked(header.name)) return null;
     // The entry itself detects an id that was applied after `after`. This state must know all earlier ones.
     if (!header.auto && header.after > this.#node.appliedIndex) return null;
     const repeated = header.auto ? null : this.#repeated(header, this.#state.app.chosenIds);
     if (repeated !== null) return Promise.resolve(repeated);
-    return this.#node.propose(entry, { timeoutMs, local: true }) as Promise<IdentifiedAnswer>;
+    const proposed = this.#node.propose(entry, { timeoutMs, local: true }) as Promise<IdentifiedAnswer>;
+    return proposed.then((answer) => (answer.kind === 'not-deployed' ? null : answer));
   }
 
   /** `confirm` resolves if this member leads, has applied all that is committed, and accepts commands. */
   async asLeader(entry: Uint8Array, timeoutMs: number, confirm: () => Promise<void>): Promise<unknown> {
     const { header, data } = decodeIdentified(Buffer.from(entry.buffer, entry.byteOffset, entry.length - 1));
-    const proposed = this.tryHere(header, entry, timeoutMs);
-    if (proposed !== null) return proposed;
+    const answer = await this.tryHere(header, entry, timeoutMs);
+    if (answer !== null) return answer;
     await confirm();
     const { chosenIds, ids } = this.#state.app;
     const repeated = this.#repeated(header, chosenIds) ?? this.#repeated(header, ids);
