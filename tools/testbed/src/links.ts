@@ -134,7 +134,7 @@ export class Links {
 
   async #onDial(door: Door, to: string, peerPort: number, socket: Socket): Promise<void> {
     socket.on('error', () => socket.destroy());
-    const port = socket.remotePort ?? 0;
+    const { remotePort = 0, localPort = 0 } = socket;
     const link = new Link(socket, { to, peerPort });
     door.links.add(link);
     link.once('closed', () => door.links.delete(link));
@@ -143,7 +143,7 @@ export class Links {
     if (socket.destroyed) return;
     const members = [...this.#members.values()].map((member) => member());
     const pids = members.flatMap(({ pid }) => (pid === null ? [] : [pid]));
-    const pid = await ownerOfPort(port, pids);
+    const pid = await ownerOfPort(remotePort, localPort, pids);
     link.dialler = members.find((member) => member.pid === pid)?.name ?? '';
     this.#tell(link);
   }
