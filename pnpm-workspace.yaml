@@ -27,3 +27,7 @@ allowBuilds:
   esbuild: true
   pnpm: false
   protobufjs: false
+
+# A project that has this repository as a dependency from git builds it with its own pnpm, which must not fetch ours.
+# Version 10 reads this line, and later ones `devEngines` of package.json. Version 12 warns that it ignores the line.
+managePackageManagerVersions: false
