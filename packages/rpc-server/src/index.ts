@@ -1,3 +1,4 @@
+export type { CallMemory } from './calls/call-memory.js';
 export { startDeadline } from './calls/deadline-timer.js';
 export { toRpcError } from './calls/errors.js';
 export { closeLists } from './calls/message-lists.js';

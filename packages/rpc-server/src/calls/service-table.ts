@@ -3,6 +3,7 @@
  * method through it.
  */
 import type { MethodDescriptor } from '@understudy/protocol';
+import type { CallMemory } from './call-memory.js';
 import type { Streamable } from './streamed-list.js';
 
 /** The authenticated user of a call. */
@@ -49,6 +50,8 @@ export interface Call extends CertificateLogin {
   readonly trace?: { readonly traceparent: string; readonly tracestate: string | undefined } | undefined;
   /** Aborted when the caller cancels or disconnects; undefined if that cannot be detected. */
   readonly signal?: AbortSignal | undefined;
+  /** Undefined if the call has no limit, as one from within the process. */
+  readonly memory?: CallMemory | undefined;
   /** Set by the dispatcher. Null if the call has no credentials; undefined if authentication is off. */
   identity?: Caller | null | undefined;
   /** Set by the dispatcher: when it got a unary call, by `performance.now()`. */
