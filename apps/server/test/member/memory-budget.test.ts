@@ -119,13 +119,21 @@ describe('an answer that would not fit', () => {
     ['many ranges', ranges(100), limit],
     [
       'a sorted range',
-      ranges(1, { sortOrder: SortOrder.DESCEND, sortTarget: 3, limit: 1 }),
+      ranges(1, { sortOrder: SortOrder.DESCEND, sortTarget: 3, keysOnly: true }),
       { ...limit, heapBytes: MIB / 2 },
     ],
   ])('ends a read of %s, and leaves nothing open', async (_name, request, memoryLimit) => {
     const member = { state: { mvcc }, memory: roomOf(mvcc, memoryLimit), header: () => ({}) } as unknown as Member;
     await expect(runTask({}, readTxn(member, request))).rejects.toThrow(refused);
     expect(mvcc.stats().readers).toBe(0);
+  });
+
+  it('is not refused for the keys that a sorted range with a limit passes over', async () => {
+    const memory = roomOf(mvcc, { ...limit, heapBytes: MIB / 8 });
+    const member = { state: { mvcc }, memory, header: () => ({}) } as unknown as Member;
+    const request = ranges(1, { sortOrder: SortOrder.DESCEND, sortTarget: 3, limit: 1 });
+    const answer = await runTask({}, readTxn(member, request));
+    expect(answer).toMatchObject({ responses: [{ responseRange: { kvs: [{}], more: true } }] });
   });
 
   it('is refused if it lists the keys of a large lease', () => {

@@ -12,9 +12,10 @@ import type { KeyEntry } from '../key-index/key-entry.js';
 import { keyValueOf, valueBytesOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
 import { asDamagedRecord, noSteps, Pace, STEP_KEYS, type Steps } from '../state/long-change.js';
+import type { Candidate } from './candidate.js';
 import { Omissions } from './omissions.js';
 import { RangeCursor } from './range-cursor.js';
-import { type Candidate, readRevision, select } from './selection.js';
+import { readRevision, select } from './selection.js';
 
 /** What a range reads between two checks of its pace. */
 const PIECE_KEYS = 16;

@@ -3,26 +3,14 @@
  * released or closed. Results in key order are looked up on demand. Any other order needs a walk over all keys first,
  * which `prepare` does, also in pieces.
  */
-import { SortedRuns } from '../collections/sorted-runs.js';
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import type { KeyValue } from '../contracts/key-value.js';
 import { MvccError } from '../contracts/mvcc-error.js';
 import type { RangeRequest } from '../contracts/request.js';
-import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KvState } from '../state/kv-state.js';
-import {
-  Candidate,
-  countKeys,
-  findLastKeys,
-  firstKeys,
-  isPlain,
-  needsWalk,
-  type Ordered,
-  orderedOf,
-  orderOf,
-  select,
-  walkLimit,
-} from './selection.js';
+import { Candidate } from './candidate.js';
+import { OrderedWalk } from './ordered-walk.js';
+import { countKeys, findLastKeys, firstKeys, isPlain, needsWalk, select } from './selection.js';
 
 /** Keys looked up at a time. */
 const LOOK_AHEAD = 256;
@@ -32,8 +20,6 @@ export class RangeCursor {
   count = 0;
   /** More keys than the limit. Known once `prepare` is done. */
   more = false;
-  /** The keys that `prepare` has put in order, and the values that it has read for that. They are in memory until `close`. */
-  readonly ordered = { keys: 0, valueBytes: 0 };
   /** Versions that were found; those from `at` on are not returned yet. */
   private candidates: readonly Candidate[] = [];
   private at = 0;
@@ -41,14 +27,11 @@ export class RangeCursor {
   private resumeAt: string | null = null;
   /** Keys that the limit still allows. */
   private left: number;
-  /** The key to continue the walk from; null if no walk is needed or it is done. */
-  private walkAt: string | null = null;
-  /** Keys that the walk may still add to its result. */
-  private walkLeft = 0;
-  /** The result of the walk; null if there was none, or if it only counts. */
-  private walked: SortedRuns<Ordered> | null = null;
-  /** `count` was known before the walk. */
-  private counted = true;
+  /** The key to continue the count from; null if `count` is known, or if `walk` counts. */
+  private countFrom: string | null = null;
+  /** Null unless an order or a bound needs a walk. */
+  private walk: OrderedWalk | null = null;
+  private isWalked = false;
   private closed = false;
   /** Null while the revision is not pinned: after `release` or `close`. */
   private unpin: (() => void) | null;
@@ -63,16 +46,16 @@ export class RangeCursor {
     const lastKeys = findLastKeys(state, request, revision);
     if (isPlain(request)) {
       this.resumeAt = keyOf(request.key);
-      this.counted = state.isIndexedAt(revision);
-      if (this.counted) this.setCount(countKeys(state, this.resumeAt, endOf(request.rangeEnd), revision));
-      else this.walkAt = this.resumeAt;
+      if (!state.isIndexedAt(revision)) this.countFrom = this.resumeAt;
+      else this.setCount(countKeys(state, this.resumeAt, endOf(request.rangeEnd), revision));
     } else if (lastKeys !== null && Math.min(lastKeys.count, request.limit) > LOOK_AHEAD) {
       this.setCount(lastKeys.count);
-      this.walkFrom(lastKeys.from);
+      this.walk = new OrderedWalk(state, request, revision, lastKeys);
     } else if (needsWalk(state, request, revision)) {
-      this.counted = false;
-      if (request.countOnly) this.walkAt = keyOf(request.key);
-      else this.walkFrom(keyOf(request.key));
+      const from = keyOf(request.key);
+      const count = state.isIndexedAt(revision) ? countKeys(state, from, endOf(request.rangeEnd), revision) : null;
+      if (request.countOnly) this.countFrom = from;
+      else this.walk = new OrderedWalk(state, request, revision, { from, count });
     } else {
       const selection = select(state, request, revision);
       this.count = selection.count;
@@ -82,33 +65,24 @@ export class RangeCursor {
     this.unpin = state.pins.pinRevision(revision, released);
   }
 
+  /**
+   * The keys that `prepare` keeps in order to sort them, and the values that it has read for that. A limit bounds them to one
+   * key more than itself, so `valueBytes` may shrink between steps. They are in memory until `close`.
+   */
+  get ordered(): { readonly keys: number; readonly valueBytes: number } {
+    return this.walk?.kept ?? { keys: 0, valueBytes: 0 };
+  }
+
   /** Continues the walk that an order, a bound or an old revision needs, by at most `maxKeys` keys. True if it is done. */
   prepare(maxKeys: number): boolean {
-    if (this.walkAt === null) return true;
-    const { state, request, revision, walked } = this;
-    if (walked === null) return this.countOn(this.walkAt, maxKeys);
-    const cursor = new KeyCursor(state.index, this.walkAt, endOf(request.rangeEnd));
-    const found: Candidate[] = [];
-    const isIndexed = state.isIndexedAt(revision);
-    let live = 0;
-    for (let visited = 0; visited < maxKeys; visited++) {
-      const entry = isIndexed ? cursor.nextLive() : cursor.next();
-      if (entry === null) {
-        this.walkAt = null;
-        break;
-      }
-      const position = entry.positionAt(revision);
-      if (position < 0 || !entry.liveAt(position)) continue;
-      live++;
-      if (this.walkLeft === 0) continue;
-      this.walkLeft--;
-      found.push(new Candidate(entry, position));
-    }
-    if (this.walkAt !== null) this.walkAt = cursor.resumeAt;
-    if (!this.counted) this.count += live;
-    this.keep(walked, orderedOf(state, request, found));
-    if (this.walkAt !== null) return false;
-    if (!this.counted) this.more = request.limit > 0 && walked.size > request.limit;
+    if (this.countFrom !== null) return this.countOn(this.countFrom, maxKeys);
+    const { walk, request } = this;
+    if (walk === null || this.isWalked) return true;
+    if (!walk.step(maxKeys)) return false;
+    this.isWalked = true;
+    this.count = walk.count;
+    // A walk over the last keys alone sees none beyond the limit: the constructor has set `more` for it.
+    this.more ||= request.limit > 0 && walk.kept.keys > request.limit;
     return true;
   }
 
@@ -166,7 +140,7 @@ export class RangeCursor {
     const { limit, key } = this.request;
     this.left = limit > 0 ? limit : Number.POSITIVE_INFINITY;
     this.at = 0;
-    this.walked?.rewind();
+    this.walk?.rewind();
     if (!isPlain(this.request)) return;
     this.candidates = [];
     this.resumeAt = keyOf(key);
@@ -191,23 +165,17 @@ export class RangeCursor {
     if (this.closed) return;
     this.closed = true;
     this.candidates = [];
-    this.walked = null;
-    this.walkAt = null;
+    this.walk = null;
+    this.countFrom = null;
     this.release();
   }
 
   private countOn(from: string, maxKeys: number): boolean {
     const { live, resumeAt } = this.state.index.countAt(this.revision, from, endOf(this.request.rangeEnd), maxKeys);
     this.count += live;
-    this.walkAt = resumeAt;
+    this.countFrom = resumeAt;
     if (resumeAt === null && !this.request.countOnly) this.setCount(this.count);
     return resumeAt === null;
-  }
-
-  private keep(walked: SortedRuns<Ordered>, part: Ordered[]): void {
-    this.ordered.keys += part.length;
-    for (const { by } of part) if (by instanceof Uint8Array) this.ordered.valueBytes += by.length;
-    walked.add(part);
   }
 
   private setCount(count: number): void {
@@ -215,28 +183,22 @@ export class RangeCursor {
     this.more = this.request.limit > 0 && count > this.request.limit;
   }
 
-  private walkFrom(key: string): void {
-    this.walkAt = key;
-    this.walkLeft = walkLimit(this.request);
-    this.walked = new SortedRuns(orderOf(this.request));
-  }
-
   /** Null at the end. */
   private nextCandidate(): Candidate | null {
     if (this.closed) return null;
     if (this.unpin === null) throw new MvccError('misuse', 'the range is read while compaction does not wait for it');
     while (!this.prepare(Number.POSITIVE_INFINITY));
-    const found = this.walked === null ? this.nextFound() : this.nextWalked(this.walked);
+    const found = this.walk === null ? this.nextFound() : this.nextWalked(this.walk);
     if (found === null) return null;
     // Compaction keeps this version and its entry, but may have removed older ones since it was found.
     const position = found.entry.positionAt(this.revision);
     return position === found.position ? found : new Candidate(found.entry, position);
   }
 
-  private nextWalked(walked: SortedRuns<Ordered>): Candidate | null {
+  private nextWalked(walk: OrderedWalk): Candidate | null {
     if (this.left === 0) return null;
     this.left--;
-    return walked.next()?.candidate ?? null;
+    return walk.next();
   }
 
   private nextFound(): Candidate | null {

@@ -1,86 +1,11 @@
-/**
- * Selects and orders the versions that a range request returns, with as few reads as possible. The index contains
- * revision and version number of every current key, so that only values and older versions need a read.
- */
+/** Selects the versions that a range request returns, and visits as few keys as its order and its bounds allow. */
 import { endOf, keyOf } from '../contracts/key-bytes.js';
-import type { KeyValue } from '../contracts/key-value.js';
 import type { Refusal } from '../contracts/outcome.js';
 import { type RangeRequest, SortOrder, SortTarget } from '../contracts/request.js';
 import { KeyCursor } from '../key-index/key-cursor.js';
-import type { KeyEntry } from '../key-index/key-entry.js';
-import { createRevisionOf, keyValueOf, valueBytesOf, valueLengthOf, versionOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
-
-const NO_BYTES = new Uint8Array(0);
-
-/** A version that a range found. */
-export class Candidate {
-  private name: string | null = null;
-
-  constructor(
-    readonly entry: KeyEntry,
-    readonly position: number,
-  ) {}
-
-  get key(): string {
-    this.name ??= this.entry.key;
-    return this.name;
-  }
-
-  get modRevision(): number {
-    return this.entry.mainAt(this.position);
-  }
-
-  createRevision(state: KvState): number {
-    if (this.entry.isNewest(this.position)) return this.entry.createRevision;
-    return createRevisionOf(state.reader.peek(this.entry, this.position));
-  }
-
-  version(state: KvState): number {
-    if (this.entry.isNewest(this.position)) return this.entry.version;
-    return versionOf(state.reader.peek(this.entry, this.position));
-  }
-
-  /** Known without a read. */
-  get valueLength(): number {
-    return valueLengthOf(this.entry.sizeAt(this.position), this.entry.keyLength);
-  }
-
-  value(state: KvState): Uint8Array {
-    return valueBytesOf(state.reader.copy(this.entry, this.position));
-  }
-
-  /** Without its value. Valid until the next read. */
-  outline(state: KvState): KeyValue {
-    const { entry, position } = this;
-    return entry.isNewest(position) ? keyOnly(entry) : keyValueOf(state.reader.peek(entry, position), true);
-  }
-
-  /** Like `keyValue`, without a copy. Valid until the next read. */
-  peek(state: KvState, keysOnly: boolean): KeyValue {
-    return keysOnly ? this.outline(state) : keyValueOf(state.reader.peek(this.entry, this.position), false);
-  }
-
-  keyValue(state: KvState, keysOnly: boolean): KeyValue {
-    const { entry, position } = this;
-    if (keysOnly && entry.isNewest(position)) return keyOnly(entry);
-    return keyValueOf(state.reader.copy(entry, position), keysOnly);
-  }
-}
-
-/** The current version of a live key, without its value. */
-function keyOnly(entry: KeyEntry): KeyValue {
-  const key = Buffer.allocUnsafe(entry.keyLength);
-  entry.copyKey(key, 0);
-  return {
-    key,
-    createRevision: entry.createRevision,
-    modRevision: entry.main,
-    version: entry.version,
-    value: NO_BYTES,
-    lease: entry.lease === null ? 0n : entry.lease.id,
-  };
-}
+import { Candidate } from './candidate.js';
+import { isBounded, isWithin, OrderedWalk } from './ordered-walk.js';
 
 /** The revision that a request reads, or a refusal. */
 export function readRevision(state: KvState, requested: number): number | Refusal {
@@ -129,11 +54,7 @@ export interface Selection {
 /** Whether a range is in key order and without bounds, so that it can be read piece by piece. */
 export function isPlain(request: RangeRequest): boolean {
   if (request.rangeEnd.length === 0 || request.countOnly || isBounded(request)) return false;
-  return isOfKeyOrder(request);
-}
-
-function isOfKeyOrder({ sortTarget, sortOrder }: RangeRequest): boolean {
-  return sortTarget === SortTarget.key && sortOrder !== SortOrder.descend;
+  return request.sortTarget === SortTarget.key && request.sortOrder !== SortOrder.descend;
 }
 
 /** Does everything for a range request except reading the results. */
@@ -141,24 +62,23 @@ export function select(state: KvState, request: RangeRequest, revision: number):
   const from = keyOf(request.key);
   if (request.rangeEnd.length === 0) {
     const found = singleKey(state, from, revision);
-    return limited(found.length, request.countOnly ? [] : refine(state, request, found), request);
+    const [version] = found;
+    const isReturned = version !== undefined && !request.countOnly && isWithin(state, request, version);
+    return { count: found.length, more: false, candidates: isReturned ? found : [] };
   }
   const to = endOf(request.rangeEnd);
   const count = countKeys(state, from, to, revision);
   if (request.countOnly || count === 0) return { count, more: false, candidates: [] };
+  const limit = request.limit > 0 ? request.limit : count;
+  if (isPlain(request)) return { count, more: count > limit, candidates: firstKeys(state, from, to, revision, limit) };
   const last = findLastKeys(state, request, revision);
   if (last !== null) {
-    const candidates = firstKeys(state, last.from, to, revision, count).reverse();
-    return { count, more: count > request.limit, candidates };
+    return { count, more: count > limit, candidates: firstKeys(state, last.from, to, revision, count).reverse() };
   }
-  // As in etcd, without an explicit order or a bound, only one key more than the limit is fetched, and only the fetched
-  // keys are sorted, even if the sort target is not the key.
-  return limited(count, refine(state, request, firstKeys(state, from, to, revision, walkLimit(request))), request);
-}
-
-function limited(count: number, candidates: Candidate[], request: RangeRequest): Selection {
-  const more = request.limit > 0 && candidates.length > request.limit;
-  return { count, more, candidates: more ? candidates.slice(0, request.limit) : candidates };
+  const walk = new OrderedWalk(state, request, revision, { from, count });
+  while (!walk.step(Number.POSITIVE_INFINITY));
+  const candidates = Array.from({ length: Math.min(limit, walk.kept.keys) }, () => walk.next() as Candidate);
+  return { count, more: walk.kept.keys > limit, candidates };
 }
 
 /** Whether every key of a range must be visited, because of its order or bounds. */
@@ -189,79 +109,4 @@ export function findLastKeys(
   const count = countKeys(state, from, endOf(rangeEnd), revision);
   if (count <= limit) return { count, from };
   return { count, from: state.index.liveKeyAt(state.index.liveBefore(from) + count - limit) };
-}
-
-function isBounded(request: RangeRequest): boolean {
-  return (
-    request.minModRevision !== 0 ||
-    request.maxModRevision !== 0 ||
-    request.minCreateRevision !== 0 ||
-    request.maxCreateRevision !== 0
-  );
-}
-
-/** A version that a walk found, and its sort value: null to sort by key. */
-export interface Ordered {
-  readonly candidate: Candidate;
-  readonly by: number | Uint8Array | null;
-}
-
-/** The versions in `found` that are within the bounds, with their sort values. */
-export function orderedOf(state: KvState, request: RangeRequest, found: readonly Candidate[]): Ordered[] {
-  const { sortTarget } = request;
-  const bounded = isBounded(request);
-  const kept: Ordered[] = [];
-  for (const candidate of found) {
-    if (bounded && !isWithin(state, request, candidate)) continue;
-    if (sortTarget === SortTarget.value) kept.push({ candidate, by: candidate.value(state) });
-    else if (sortsByNumber(sortTarget)) kept.push({ candidate, by: sortNumber(state, candidate, sortTarget) });
-    else kept.push({ candidate, by: null });
-  }
-  return kept;
-}
-
-/** Versions with equal sort values stay in key order, in both directions. */
-export function orderOf(request: RangeRequest): (a: Ordered, b: Ordered) => number {
-  const { sortTarget, sortOrder } = request;
-  const sign = sortOrder === SortOrder.descend ? -1 : 1;
-  if (sortTarget === SortTarget.value) {
-    return (a, b) => sign * Buffer.compare(a.by as Uint8Array, b.by as Uint8Array);
-  }
-  if (sortsByNumber(sortTarget)) return (a, b) => sign * ((a.by as number) - (b.by as number));
-  const reversed = sortOrder === SortOrder.descend && sortTarget === SortTarget.key;
-  if (!reversed) return () => 0;
-  return (a, b) => (a.candidate.key < b.candidate.key ? 1 : -1);
-}
-
-function sortsByNumber(sortTarget: number): boolean {
-  return sortTarget > SortTarget.key && sortTarget < SortTarget.value;
-}
-
-/** How many keys a walk needs: as in etcd, one more than the limit if there is neither an order nor a bound. */
-export function walkLimit(request: RangeRequest): number {
-  const cut = request.limit > 0 && request.sortOrder === SortOrder.none && !isBounded(request);
-  return cut ? request.limit + 1 : Number.POSITIVE_INFINITY;
-}
-
-/** Applies the bounds, then the order. */
-function refine(state: KvState, request: RangeRequest, found: Candidate[]): Candidate[] {
-  if (isOfKeyOrder(request) && !isBounded(request)) return found;
-  const ordered = orderedOf(state, request, found).sort(orderOf(request));
-  return ordered.map(({ candidate }) => candidate);
-}
-
-function isWithin(state: KvState, request: RangeRequest, candidate: Candidate): boolean {
-  const mod = candidate.modRevision;
-  if (request.maxModRevision !== 0 && mod > request.maxModRevision) return false;
-  if (request.minModRevision !== 0 && mod < request.minModRevision) return false;
-  if (request.maxCreateRevision === 0 && request.minCreateRevision === 0) return true;
-  const create = candidate.createRevision(state);
-  if (request.maxCreateRevision !== 0 && create > request.maxCreateRevision) return false;
-  return request.minCreateRevision === 0 || create >= request.minCreateRevision;
-}
-
-function sortNumber(state: KvState, candidate: Candidate, target: number): number {
-  if (target === SortTarget.version) return candidate.version(state);
-  if (target === SortTarget.create) return candidate.createRevision(state);
-  return candidate.modRevision;
 }
