@@ -27,6 +27,8 @@ export interface StatePlace {
   readonly now?: () => number;
   /** See the option of `Mvcc`. */
   readonly omitDamagedValues?: boolean;
+  /** See the option of `Mvcc`. */
+  readonly maxGatheredBytes?: number | undefined;
   readonly logger: Logger;
   /** See the option of `ReplicatedState.open`. */
   readonly selfRepair?: { readonly scrubIntervalMs: number };
@@ -103,7 +105,7 @@ const VALUE_CACHE_BYTES = 4 * 1024 * 1024;
 
 /** As in etcd, the minimum time-to-live of a lease is one and a half election timeouts, rounded up to seconds. */
 function mvccOptions(
-  { maxCacheBytes = 0, now, omitDamagedValues = false }: StatePlace,
+  { maxCacheBytes = 0, now, omitDamagedValues = false, maxGatheredBytes }: StatePlace,
   { electionTimeoutMs }: StateOptions,
 ): MvccOptions {
   return {
@@ -112,5 +114,6 @@ function mvccOptions(
     maxCacheBytes: Math.max(VALUE_CACHE_BYTES, maxCacheBytes),
     now,
     omitDamagedValues,
+    maxGatheredBytes,
   };
 }

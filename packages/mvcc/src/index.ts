@@ -1,7 +1,7 @@
 export { type Permission, PermissionType, type UserRecord } from './auth/auth-record.js';
 export type { AuthOutcome, AuthState, Caller } from './auth/auth-state.js';
 export type { Event, KeyValue } from './contracts/key-value.js';
-export { EventType } from './contracts/key-value.js';
+export { bytesOfResults, EventType, RESULT_BYTES } from './contracts/key-value.js';
 export type { Damage, MvccErrorCode } from './contracts/mvcc-error.js';
 export { isDamagedRecord, MvccError } from './contracts/mvcc-error.js';
 export type { MvccOptions } from './contracts/options.js';
@@ -34,8 +34,10 @@ export type { MvccStats } from './mvcc-stats.js';
 export { verifyRecord } from './records/record-damage.js';
 export type { RecordsSum } from './records/records-sum.js';
 export type { Memory, MemoryUse } from './requests/memory-use.js';
+export { type Allowance, NO_RESPONSE } from './requests/omissions.js';
 export type { RangeCursor } from './requests/range-cursor.js';
 export { checkDeleteRange, checkPermission, checkPut, checkRange, checkTxn } from './requests/request-check.js';
+export type { WriteSize } from './requests/response-size.js';
 export type { Comparisons, OpenTxn } from './requests/txn.js';
 export { KvSalvage } from './salvage/kv-salvage.js';
 export { sumOfRecord } from './salvage/record-sum.js';
@@ -63,4 +65,5 @@ export { type RaisedRevision, raiseRevision } from './storage/raise-revision.js'
 export type { StoredRecords, StoredVersion } from './storage/stored-records.js';
 export type { CheckOutcome, UnreadCheck } from './storage/unread-check.js';
 export { type Alarm, type AlarmTable, AlarmType } from './tables/alarm-table.js';
+export type { LongRevision } from './watch/long-revision.js';
 export type { Watch, WatchBatch, WatchRequest, WatchSink } from './watch/watcher.js';

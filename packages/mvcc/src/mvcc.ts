@@ -24,9 +24,11 @@ import { Lessor } from './leases/lessor.js';
 import { type MvccStats, statsOf } from './mvcc-stats.js';
 import { piecesOf } from './records/record-ranges.js';
 import type { RecordsSum } from './records/records-sum.js';
-import { type Memory, type MemoryUse, memoryOfResponse, memoryOfState } from './requests/memory-use.js';
+import { type MemoryUse, memoryOfState } from './requests/memory-use.js';
+import type { Allowance } from './requests/omissions.js';
 import type { RangeCursor } from './requests/range-cursor.js';
 import { Reads } from './requests/reads.js';
+import { measureWrite, type WriteSize } from './requests/response-size.js';
 import type { Comparisons, OpenTxn } from './requests/txn.js';
 import { Writes } from './requests/writes.js';
 import { HistoryCopy } from './snapshot/history-copy.js';
@@ -80,7 +82,7 @@ export class Mvcc {
     this.flush = new Flush(state, this.compaction, prefix, opened, opened.metaChecksum);
     this.stored = new StoredRecords(state, this.flush, prefix);
     const onReady = (): void => this.signal();
-    this.hub = new WatchHub(state, onReady, onCorruption !== undefined);
+    this.hub = new WatchHub(state, onReady, onCorruption !== undefined, options.maxGatheredBytes);
     this.copy = new HistoryCopy(state, this.hub);
     this.writes = new Writes(state, {
       sendEvents: () => this.endApply(),
@@ -163,8 +165,8 @@ export class Mvcc {
     return this.state.alarms;
   }
 
-  put(request: PutRequest): Outcome<PutResponse> {
-    return this.writes.put(request);
+  put(request: PutRequest, allowance?: Allowance): Outcome<PutResponse> {
+    return this.writes.put(request, allowance);
   }
 
   range(request: RangeRequest): Outcome<RangeResponse> {
@@ -176,20 +178,20 @@ export class Mvcc {
     return this.reads.openRange(request);
   }
 
-  deleteRange(request: DeleteRangeRequest): Outcome<DeleteRangeResponse> {
-    return this.writes.deleteRange(request);
+  deleteRange(request: DeleteRangeRequest, allowance?: Allowance): Outcome<DeleteRangeResponse> {
+    return this.writes.deleteRange(request, allowance);
   }
 
   /**
    * Like `deleteRange`, but deletes very many keys in steps, for a host whose turns must be short. Until the last step,
    * readers see the state before the change, and nothing else may be applied or flushed (`misuse`).
    */
-  startDeleteRange(request: DeleteRangeRequest): MaybeLong<Outcome<DeleteRangeResponse>> {
-    return this.writes.startDeleteRange(request);
+  startDeleteRange(request: DeleteRangeRequest, allowance?: Allowance): MaybeLong<Outcome<DeleteRangeResponse>> {
+    return this.writes.startDeleteRange(request, allowance);
   }
 
-  txn(request: TxnRequest): Outcome<TxnResponse> {
-    return this.writes.txn(request);
+  txn(request: TxnRequest, allowance?: Allowance): Outcome<TxnResponse> {
+    return this.writes.txn(request, allowance);
   }
 
   /**
@@ -209,8 +211,8 @@ export class Mvcc {
   }
 
   /** Like `txn`, in steps as with `startDeleteRange`. */
-  startTxn(request: TxnRequest): MaybeLong<Outcome<TxnResponse>> {
-    return this.writes.startTxn(request);
+  startTxn(request: TxnRequest, allowance?: Allowance): MaybeLong<Outcome<TxnResponse>> {
+    return this.writes.startTxn(request, allowance);
   }
 
   /**
@@ -402,9 +404,12 @@ export class Mvcc {
     return memoryOfState(this.state);
   }
 
-  /** Estimates what the response to a transaction would take, whichever branches are chosen. */
-  memoryOfResponse(request: TxnRequest): Memory {
-    return memoryOfResponse(this.state, request);
+  /**
+   * Counts the memory that a transaction needs at most, in steps, and reads no value. The count ends early if the response
+   * exceeds `maxBytes`.
+   */
+  measureWrite(request: TxnRequest, maxBytes: number): Generator<undefined, WriteSize> {
+    return measureWrite(this.state, request, maxBytes);
   }
 
   stats(): MvccStats {

@@ -65,14 +65,18 @@ test.each(ITEMS)('%s takes no more memory than estimated, and not far less', asy
   expect(total).toBeGreaterThan(estimate.totalBytes / 2.5);
 });
 
-test('a response takes no more memory than estimated', async () => {
+test('a response takes no more memory than was counted', async () => {
   const mvcc = await open(new MemoryStore(), null);
   for (let i = 0; i < 2000; i++) mvcc.put(putOf(keyOf(i), 'v'.repeat(100)));
   const request = { compare: [], success: Array.from({ length: 50 }, () => opRange('\0', '\0')), failure: [] };
+  let countedBytes = 0;
+  const take = (bytes: number): boolean => {
+    countedBytes += bytes;
+    return true;
+  };
   const before = measure();
-  const response = ok(mvcc.txn(request));
+  const response = ok(mvcc.txn(request, { take }));
   const after = measure();
   expect(response.responses).toHaveLength(50);
-  expect(after.heapBytes - before.heapBytes).toBeLessThan(mvcc.memoryOfResponse(request).heapBytes);
-  expect(after.totalBytes - before.totalBytes).toBeLessThan(mvcc.memoryOfResponse(request).totalBytes);
+  expect(after.totalBytes - before.totalBytes).toBeLessThan(countedBytes);
 });

@@ -1,4 +1,4 @@
-/** Watches that end rather than get an event without its previous version, or more events than fit into memory. */
+/** Watches that end rather than get an event without its previous version. */
 import { describe, expect, test } from 'vitest';
 import type { Mvcc, WatchRequest } from '../src/index.js';
 import { deleteOf, drain, flush, fresh, ok, putOf, Recorder, watchOf } from './harness.js';
@@ -42,16 +42,4 @@ describe.each([
     drain(mvcc);
     expect([sink.received, sink.compactedAt]).toEqual([['del a@3 (was 1)'], null]);
   });
-});
-
-test('a watch ends at a revision with too many events, but not at as many in several revisions', async () => {
-  const { mvcc } = await fresh();
-  const [few, enough] = [9, 10].map((maxEvents) => watch(mvcc, 'b', { maxEvents })) as [Recorder, Recorder];
-  for (let i = 0; i < 10; i++) mvcc.put(putOf(`a${i}`));
-  mvcc.endApply();
-  const { revision } = ok(mvcc.deleteRange(deleteOf('a', 'b')));
-  mvcc.endApply();
-  expect([few.received.length, few.compactedAt]).toEqual([10, revision + 1]);
-  expect([enough.received.length, enough.compactedAt]).toEqual([20, null]);
-  expect(watch(mvcc, 'b', { maxEvents: 9, startRevision: revision }).compactedAt).toBe(revision + 1);
 });

@@ -5,6 +5,7 @@ export { authChange } from './commands/auth-change.js';
 export { authorize } from './commands/authorize.js';
 export { MAX_CALLER_NAME_BYTES } from './commands/caller-envelope.js';
 export type { AppliedState, Command, Observers, Refusal } from './commands/command.js';
+export { LimitedRequest } from './commands/command.js';
 export { decodeEntry, encodeEntry } from './commands/entry.js';
 export { bytesNeeded } from './commands/refusal.js';
 export { commands } from './commands/table.js';

@@ -1,6 +1,7 @@
 /** etcdserverpb.KV: put, range, delete, transactions, compaction. */
 
 import {
+  bytesOfResults,
   checkDeleteRange,
   checkPut,
   checkRange,
@@ -21,6 +22,7 @@ import {
   type PutResponse,
   type RangeRequest,
   type RangeResponse,
+  type RequestOp,
   type ResponseOp,
   RpcError,
   type RpcStatus,
@@ -31,8 +33,10 @@ import {
 import { runFirstStep, runTask, type Task } from '@understudy/protocol/internal';
 import type { Call, ServiceTableBuilder, Streamable } from '@understudy/rpc-server';
 import { commands, type Refusal } from '@understudy/state-machine';
+import { type AnswerMemory, withAnswerMemory } from '../member/answer-memory.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { proposeWrite } from './propose-write.js';
 import { readRange } from './range-list.js';
 import { type ReadBound, readBound, txnBound } from './read-bound.js';
 import { isShortTxn, readTxn } from './read-txn.js';
@@ -90,7 +94,12 @@ export function kvCalls(member: Member): KvCalls {
 
 async function put(member: Member, request: PutRequest, call: Call): Promise<PutResponse> {
   checkSize(member, request.key.length + request.value.length);
-  const result = succeeded(await member.propose(commands.put, request, call, call.raw));
+  const { put: command } = commands;
+  const result = succeeded(
+    await (request.prevKv
+      ? proposeWrite(member, { command, request, raw: call.raw, asTxn: txnOf({ requestPut: request }) }, call)
+      : member.propose(command, request, call, call.raw)),
+  );
   return { header: member.header(result.revision), prevKv: result.prevKv };
 }
 
@@ -99,59 +108,79 @@ async function range(member: Member, request: RangeRequest, call: Call): Promise
   const beganMs = performance.now();
   let readMs: number | null = null;
   try {
-    const bound = await readBound(member, request.serializable, call);
-    readMs = performance.now();
-    counts.ranges += 1;
-    // Ranges that may be long are read in pieces, at one revision.
-    const one = request.rangeEnd.length === 0;
-    const answer = await (one
-      ? runFirstStep(call, () => readKey(member, request, bound))
-      : runTask(call, readKeys(member, request, bound)));
+    const answer = await withAnswerMemory(member.memory, call, async (memory) => {
+      const bound = await readBound(member, request.serializable, call);
+      readMs = performance.now();
+      // Ranges that may be long are read in pieces, at one revision.
+      return request.rangeEnd.length === 0
+        ? runFirstStep(call, () => readKey(member, request, bound, memory))
+        : runTask(call, readKeys(member, request, bound, memory));
+    });
     operations.ranged(true, beganMs, readMs);
     return answer;
   } catch (error) {
     operations.ranged(false, beganMs, readMs);
     throw error;
+  } finally {
+    if (readMs !== null) counts.ranges += 1;
   }
 }
 
-function readKey(member: Member, request: RangeRequest, bound: ReadBound): RangeResponse {
+function readKey(member: Member, request: RangeRequest, bound: ReadBound, memory: AnswerMemory): RangeResponse {
   const { revision, kvs, more, count } = succeeded(member.state.mvcc.range(request));
+  memory.demand(bytesOfResults(kvs));
   return { header: member.header(revision), kvs: [...kvs], more, count, ...bound };
 }
 
-function* readKeys(member: Member, request: RangeRequest, bound: ReadBound): Task<Streamable<RangeResponse>> {
+function* readKeys(
+  member: Member,
+  request: RangeRequest,
+  bound: ReadBound,
+  memory: AnswerMemory,
+): Task<Streamable<RangeResponse>> {
   const { cursor } = succeeded(member.state.mvcc.openRange(request));
   const header = member.header();
-  const kvs = yield* readRange(member, cursor);
+  const kvs = yield* readRange(member, cursor, memory);
   return { header, kvs, more: cursor.more, count: cursor.count, ...bound };
 }
 
 async function deleteRange(member: Member, request: DeleteRangeRequest, call: Call): Promise<DeleteRangeResponse> {
-  const result = succeeded(await member.propose(commands.deleteRange, request, call, call.raw));
+  const { deleteRange: command } = commands;
+  const result = succeeded(
+    await (request.prevKv
+      ? proposeWrite(member, { command, request, raw: call.raw, asTxn: txnOf({ requestDeleteRange: request }) }, call)
+      : member.propose(command, request, call, call.raw)),
+  );
   return { header: member.header(result.revision), deleted: result.deleted, prevKvs: [...result.prevKvs] };
 }
 
 async function answerTxn(member: Member, request: TxnRequest, call: Call): Promise<Streamable<TxnResponse>> {
   if (!isReadOnlyTxn(request) || isShortTxn(request)) return txn(member, request, call);
-  return runTask(call, readTxn(member, request, await txnBound(member, request, call)));
+  return withAnswerMemory(member.memory, call, async (memory) =>
+    runTask(call, readTxn(member, request, memory, await txnBound(member, request, call))),
+  );
 }
 
 async function txn(member: Member, request: TxnRequest, call: Call): Promise<TxnResponse> {
-  if (isReadOnlyTxn(request)) {
+  if (!isReadOnlyTxn(request)) return proposeTxn(member, request, call);
+  return withAnswerMemory(member.memory, call, async (memory) => {
     const bound = await txnBound(member, request, call);
     // Comparisons use the present state.
-    return runFirstStep(call, () =>
-      member.state.whenWhole((mvcc) => txnResponse(member, succeeded(mvcc.txn(request)), bound)),
-    );
-  }
-  return proposeTxn(member, request, call);
+    const result = await runFirstStep(call, () => member.state.whenWhole((mvcc) => mvcc.txn(request, memory)));
+    memory.checkTaken();
+    return txnResponse(member, succeeded(result), bound);
+  });
 }
 
 async function proposeTxn(member: Member, request: TxnRequest, call: Call): Promise<TxnResponse> {
   const raw = call.raw ?? TxnRequest.encode(request);
   checkSize(member, raw.length);
-  return txnResponse(member, succeeded(await member.propose(commands.txn, request, call, raw)));
+  const write = { command: commands.txn, request, raw, asTxn: request };
+  return txnResponse(member, succeeded(await proposeWrite(member, write, call)));
+}
+
+function txnOf(op: RequestOp): TxnRequest {
+  return { compare: [], success: [op], failure: [] };
 }
 
 async function compact(member: Member, request: CompactionRequest, call: Call): Promise<CompactionResponse> {

@@ -2,10 +2,11 @@
  * The keys of a range as the list of an answer. A short list is read before it is sent. A long one is read while it is sent,
  * a few milliseconds in each turn of the event loop, all at one revision: it is never whole in memory.
  */
-import { isDamagedRecord, type Memory, type Mvcc, type RangeCursor, type RangeRequest } from '@understudy/mvcc';
+import { bytesOfResults, isDamagedRecord, type Mvcc, type RangeCursor, type RangeRequest } from '@understudy/mvcc';
 import { KeyValue, sizeOfLength } from '@understudy/protocol';
 import { forSlice, type Task } from '@understudy/protocol/internal';
 import { StreamedList } from '@understudy/rpc-server';
+import type { AnswerMemory } from '../member/answer-memory.js';
 import { errorForReason, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { decodeKeys, EncodedKeys, PIECE_BYTES } from './encoded-keys.js';
@@ -30,24 +31,17 @@ const HOLD_MS = 30_000;
 const REREAD_MS = 50;
 const MAX_REREADS = 40;
 
-/** The heap used by a sorted key, and by one that was read. */
-const ORDERED_KEY_BYTES = 200;
-const READ_KEY_BYTES = 400;
-
 const NO_BYTES = new Uint8Array(0);
 
-/** What the ranges of one answer keep in memory until it is sent. */
-type Held = { -readonly [Field in keyof Memory]: number };
-
-/** Reads the keys of `cursor`, and closes it. Throws an RpcError if the answer would keep too much in memory. */
+/** Reads the keys of `cursor`, and closes it. `memory` counts what stays in memory until the answer is sent. */
 export function* readRange(
-  member: Pick<Member, 'state' | 'memory'>,
+  member: Pick<Member, 'state'>,
   cursor: RangeCursor,
-  held: Held = { heapBytes: 0, totalBytes: 0 },
+  memory: Pick<AnswerMemory, 'demand'>,
 ): Task<readonly KeyValue[] | StreamedList<KeyValue>> {
   let list: RangeList | null = null;
   try {
-    yield* prepare(member, cursor, held);
+    yield* prepare(cursor, memory);
     const { ordered, request } = cursor;
     // The count includes the keys that a filter has dropped.
     const count = ordered.keys > 0 ? ordered.keys : cursor.count;
@@ -56,10 +50,9 @@ export function* readRange(
     // A list that seems to fit into one piece stays an array, which is sent without further steps.
     for (let bytes = 0; kvs.length < SHORT_KEYS && bytes * wanted <= PIECE_BYTES * kvs.length;) {
       const piece = cursor.next(KEYS_PER_STEP, PIECE_BYTES);
-      const pieceBytes = bytesOf(piece);
       for (const kv of piece) kvs.push(kv);
-      bytes += pieceBytes;
-      hold(member, held, piece.length * READ_KEY_BYTES, pieceBytes);
+      bytes += bytesOf(piece);
+      memory.demand(bytesOfResults(piece));
       if (piece.length === 0 || kvs.length >= wanted) return kvs;
       yield;
     }
@@ -69,7 +62,7 @@ export function* readRange(
     while (keys.count < SHORT_KEYS && (keys.bytes < FIRST_BYTES || seemsShort())) {
       const bytesBefore = keys.bytes;
       const read = keys.read(cursor, KEYS_PER_STEP);
-      hold(member, held, 0, keys.bytes - bytesBefore);
+      memory.demand(keys.bytes - bytesBefore);
       if (read === 0 || keys.count >= wanted) return keys;
       yield;
     }
@@ -81,16 +74,11 @@ export function* readRange(
 }
 
 /** Visits the keys that must be visited before the first is returned. */
-export function* prepare(
-  member: Pick<Member, 'memory'>,
-  cursor: RangeCursor,
-  held: Held = { heapBytes: 0, totalBytes: 0 },
-): Task<void> {
-  const { ordered } = cursor;
-  for (;;) {
-    const { keys, valueBytes } = ordered;
+export function* prepare(cursor: RangeCursor, memory: Pick<AnswerMemory, 'demand'>): Task<void> {
+  for (let heldBytes = 0; ;) {
     const isDone = cursor.prepare(KEYS_A_PART);
-    hold(member, held, (ordered.keys - keys) * ORDERED_KEY_BYTES, ordered.valueBytes - valueBytes);
+    memory.demand(Math.max(0, cursor.orderedBytes - heldBytes));
+    heldBytes = Math.max(heldBytes, cursor.orderedBytes);
     if (isDone) return;
     yield;
   }
@@ -99,12 +87,6 @@ export function* prepare(
 /** Passes over the next keys. `prepare` must be done. */
 export function* skip(cursor: RangeCursor, keys: number): Task<void> {
   for (let left = keys; left > 0 && cursor.skip(Math.min(left, KEYS_A_PART)); left -= KEYS_A_PART) yield;
-}
-
-function hold({ memory }: Pick<Member, 'memory'>, held: Held, heapBytes: number, otherBytes: number): void {
-  held.heapBytes += heapBytes;
-  held.totalBytes += heapBytes + otherBytes;
-  memory.demandForAnswer(held);
 }
 
 /** Reads the next keys, for one slice of time at most. An empty list is the end. `prepare` must be done. */

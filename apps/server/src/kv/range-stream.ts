@@ -2,7 +2,7 @@
  * KV.RangeStream: a range in many small answers, for ranges that are too large for one. All of it is read at one revision,
  * as fast as the client takes it, and little of it is in memory at a time.
  */
-import { type RangeCursor, SortOrder, SortTarget } from '@understudy/mvcc';
+import { bytesOfResults, type RangeCursor, SortOrder, SortTarget } from '@understudy/mvcc';
 import {
   KVService,
   type RangeRequest,
@@ -17,6 +17,7 @@ import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
 import { checkArrival, checkExecution } from '../dispatch/gates.js';
+import { AnswerMemory, withAnswerMemory } from '../member/answer-memory.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { prepare, readSome, skip } from './range-list.js';
@@ -75,16 +76,22 @@ async function send(
 ): Promise<void> {
   const holdUntilMs = performance.now() + HOLD_MS;
   const maxBytes = Math.min(MAX_BYTES, member.config.maxRequestBytes / 2);
-  let { cursor, header } = await runTask(call, openCursor(member, request));
+  const open = <Result>(task: (memory: AnswerMemory) => Task<Result>): Promise<Result> =>
+    withAnswerMemory(member.memory, call, (memory) => runTask(call, task(memory)));
+  let { cursor, header } = await open((memory) => openCursor(member, request, memory));
+  const piece = new AnswerMemory(member.memory, call);
   try {
     const { count, more, revision } = cursor;
     const total = request.countOnly ? 0 : Math.min(count, request.limit > 0 ? request.limit : count);
     let left = total;
     for (let keys = FIRST_KEYS; !stream.closed; keys = Math.min(2 * keys, MAX_KEYS)) {
+      await piece.reserve(Math.min(maxBytes + member.config.maxRequestBytes, piece.maxBytes));
       const kvs = await runStep(call, () => {
         if (!cursor.hold()) throw errorForReason('compacted');
         return readSome(cursor, keys, maxBytes);
       });
+      piece.take(bytesOfResults(kvs));
+      piece.trim();
       if (stream.closed) return;
       const last = kvs.at(-1);
       left -= kvs.length;
@@ -99,7 +106,7 @@ async function send(
         // The client may take nothing for hours: the state behind the cursor is not kept in memory for it.
         cursor.close();
         await stream.drained();
-        cursor = await runTask(call, reopenCursor(member, { ...request, revision }, last.key, total - left));
+        cursor = await open((memory) => reopenCursor(member, { ...request, revision }, memory, last.key, total - left));
       }
     }
   } finally {
@@ -108,13 +115,13 @@ async function send(
 }
 
 /** With `skipped`, the cursor begins after so many keys. */
-function* openCursor(member: Member, request: RangeRequest, skipped = 0): Task<Opened> {
+function* openCursor(member: Member, request: RangeRequest, memory: AnswerMemory, skipped = 0): Task<Opened> {
   const header = member.header();
   const opened = member.state.mvcc.openRange(request);
   if (!opened.ok) throw errorForReason(opened.reason);
   const { cursor } = opened;
   try {
-    yield* prepare(member, cursor);
+    yield* prepare(cursor, memory);
     yield* skip(cursor, skipped);
     return { cursor, header };
   } catch (error) {
@@ -124,10 +131,17 @@ function* openCursor(member: Member, request: RangeRequest, skipped = 0): Task<O
 }
 
 /** After `sent` keys, of which the last one was `last`. */
-function* reopenCursor(member: Member, request: RangeRequest, last: Uint8Array, sent: number): Task<RangeCursor> {
-  if (request.sortTarget !== SortTarget.key) return (yield* openCursor(member, request, sent)).cursor;
+function* reopenCursor(
+  member: Member,
+  request: RangeRequest,
+  memory: AnswerMemory,
+  last: Uint8Array,
+  sent: number,
+): Task<RangeCursor> {
+  if (request.sortTarget !== SortTarget.key) return (yield* openCursor(member, request, memory, sent)).cursor;
   const limit = request.limit > 0 ? request.limit - sent : 0;
-  return (yield* openCursor(member, { ...request, key: Buffer.concat([last, Uint8Array.of(0)]), limit })).cursor;
+  return (yield* openCursor(member, { ...request, key: Buffer.concat([last, Uint8Array.of(0)]), limit }, memory))
+    .cursor;
 }
 
 /** As in etcd, a range that needs all keys before the first can be sent is not streamed. */

@@ -4,6 +4,7 @@ import type { OpenTxn, Outcome, RangeCursor } from '@understudy/mvcc';
 import type { KeyValue, ResponseHeader, ResponseOp, TxnRequest, TxnResponse } from '@understudy/protocol';
 import type { Task } from '@understudy/protocol/internal';
 import { type Streamable, StreamedList } from '@understudy/rpc-server';
+import type { AnswerMemory } from '../member/answer-memory.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { readRange } from './range-list.js';
@@ -22,14 +23,18 @@ export function isShortTxn({ compare, success, failure }: TxnRequest): boolean {
 }
 
 /** The caller has already waited for the state that the transaction must see. */
-export function* readTxn(member: Member, request: TxnRequest, bound: ReadBound = {}): Task<Streamable<TxnResponse>> {
+export function* readTxn(
+  member: Member,
+  request: TxnRequest,
+  memory: Pick<AnswerMemory, 'demand'>,
+  bound: ReadBound = {},
+): Task<Streamable<TxnResponse>> {
   const opened = yield* openTxn(member, request);
   if (!opened.ok) throw errorForReason(opened.reason);
   const header = member.header(opened.revision);
   const lists: StreamedList<KeyValue>[] = [];
-  const held = { heapBytes: 0, totalBytes: 0 };
   function* read(range: RangeCursor): Task<Kvs> {
-    const kvs = yield* readRange(member, range, held);
+    const kvs = yield* readRange(member, range, memory);
     if (kvs instanceof StreamedList) lists.push(kvs);
     return kvs;
   }

@@ -1,4 +1,5 @@
 /** etcdserverpb.Lease. Leases and their keys are replicated; only the leader knows when a lease expires. */
+
 import { randomBytes } from 'node:crypto';
 import { Leadership } from '@understudy/cluster/internal/machine';
 import type { Mvcc } from '@understudy/mvcc';
@@ -21,6 +22,7 @@ import { commands } from '@understudy/state-machine';
 import type { Access } from '../auth/access.js';
 import { checkExecution } from '../dispatch/gates.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
+import { type AnswerMemory, withAnswerMemory } from '../member/answer-memory.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { FORWARDED_RENEWAL } from './forwarded-renewal.js';
@@ -32,6 +34,8 @@ import { RenewalQueue } from './renewal-queue.js';
 const RANGE = KVService.methods.range;
 const NO_END = new Uint8Array(0);
 const NO_SUCH_LEASE_TTL = -1;
+/** The heap of a key in an answer, beside its bytes. */
+const LISTED_KEY_BYTES = 160;
 
 /** Methods that other services call as a client would. */
 export interface LeaseCalls {
@@ -56,7 +60,11 @@ export function addLeaseService(
   const timeToLive = leader.add(
     methods.leaseTimeToLive,
     // Its keys may be about to be deleted.
-    leadership.before((request) => member.state.whenWhole((mvcc) => remaining(member, mvcc, request))),
+    leadership.before((request, call) =>
+      withAnswerMemory(member.memory, call, (memory) =>
+        member.state.whenWhole((mvcc) => remaining(member, mvcc, request, memory)),
+      ),
+    ),
     idempotent,
   );
   table.add(methods.leaseGrant, (request, call) => grant(member, request, call));
@@ -68,10 +76,14 @@ export function addLeaseService(
     for (const key of answer.keys) access.check(RANGE, { key, rangeEnd: NO_END }, call);
     return answer;
   });
-  table.add(methods.leaseLeases, async (_request, call) => {
-    await member.readBarrier(call);
-    return { header: member.header(), leases: listLeases(member.state.mvcc.sortedLeaseIds()) };
-  });
+  table.add(methods.leaseLeases, (_request, call) =>
+    withAnswerMemory(member.memory, call, async (memory) => {
+      await member.readBarrier(call);
+      const { mvcc } = member.state;
+      memory.demand(mvcc.stats().leases * BigInt64Array.BYTES_PER_ELEMENT);
+      return { header: member.header(), leases: listLeases(mvcc.sortedLeaseIds()) };
+    }),
+  );
   table.addStream(methods.leaseKeepAlive, (sink, call) => {
     return new KeepAliveStream(sink, async (request, signal) => {
       unapplied.refresh();
@@ -104,9 +116,15 @@ async function revoke(member: Member, request: LeaseRevokeRequest, call: Call): 
   return { header: member.header(result.revision) };
 }
 
-function remaining(member: Member, mvcc: Mvcc, { id, keys }: LeaseTimeToLiveRequest): LeaseTimeToLiveResponse {
+function remaining(
+  member: Member,
+  mvcc: Mvcc,
+  { id, keys }: LeaseTimeToLiveRequest,
+  memory: AnswerMemory,
+): LeaseTimeToLiveResponse {
   if (!mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
-  if (keys) member.memory.demandForKeysOf(id);
+  if (keys) mvcc.everyLeasedKey(id, ({ length }) => memory.take(LISTED_KEY_BYTES + length));
+  memory.checkTaken();
   const lease = mvcc.lease(id, keys);
   const left = mvcc.lessor.remaining(id, performance.now());
   if (lease === undefined || left === undefined) {

@@ -25,6 +25,7 @@ import {
   type Command,
   commands,
   encodeEntry,
+  type LimitedRequest,
   type Refusal,
   type ReplicatedState,
 } from '@understudy/state-machine';
@@ -212,20 +213,21 @@ export class Member implements LocalMember {
   /**
    * Replicates a command. Resolves with its result once it is applied here; throws RpcError if it is newer than the
    * cluster, if there is no capacity for it, or if Raft fails. `raw` are the request's bytes as the client sent them,
-   * null if they are not the same request.
+   * null if they are not the same request. `limited` limits the memory of the result.
    */
   propose<Request extends object, Result extends object>(
     command: Command<Request, Result>,
     request: Request,
     call: ProposalCall = NO_CALL,
     raw: Uint8Array | null = null,
+    limited?: LimitedRequest,
   ): Promise<Result | Refusal> {
     if (!this.supports(command)) return Promise.reject(this.#tooNew(command));
     const refusal = this.memory.refusal(command, request);
     if (refusal !== null) return Promise.reject(refusal);
     const bytes = bytesNeeded(command, request);
-    if (bytes === 0 || this.hasSpace(bytes)) return this.#replicate(command, request, call, raw);
-    return this.demandSpace(bytes).then(() => this.#replicate(command, request, call, raw));
+    if (bytes === 0 || this.hasSpace(bytes)) return this.#replicate(command, request, call, raw, limited);
+    return this.demandSpace(bytes).then(() => this.#replicate(command, request, call, raw, limited));
   }
 
   changeTable<Name extends TableCommandName>(
@@ -256,12 +258,14 @@ export class Member implements LocalMember {
     request: Request,
     { identity, timeoutMs, leaderTerm }: ProposalCall,
     raw: Uint8Array | null,
+    limited: LimitedRequest | undefined,
   ): Promise<Result | Refusal> {
     const caller = command.permission === null ? undefined : identity;
     const data = raw ?? command.codec.encode(request);
     // An entry ends with its request.
     const prefix = encodeEntry(command, NO_BYTES, caller);
-    const options = { timeoutMs, leaderTerm, prefix, local: command.reusesRequest === true ? request : undefined };
+    const local = limited ?? (command.reusesRequest === true ? request : undefined);
+    const options = { timeoutMs, leaderTerm, prefix, local };
     const { operations } = this.metrics;
     const beganMs = performance.now();
     try {

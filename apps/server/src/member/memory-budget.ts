@@ -5,32 +5,25 @@
  */
 
 import { formatId, isLearner } from '@understudy/cluster/internal/tables';
-import type { Memory } from '@understudy/mvcc';
-import {
-  AuthService,
-  type DeleteRangeRequest,
-  etcdErrors,
-  type MethodDescriptor,
-  RpcError,
-  StatusCode,
-  type TxnRequest,
-} from '@understudy/protocol';
+import type { Memory, WriteSize } from '@understudy/mvcc';
+import { AuthService, etcdErrors, type MethodDescriptor, RpcError, StatusCode } from '@understudy/protocol';
 import { commands, type ReplicatedState } from '@understudy/state-machine';
 import type { Logger } from '../telemetry/logger.js';
 
 const MIB = 1024 * 1024;
 const NO_LIMIT: Memory = { heapBytes: Number.POSITIVE_INFINITY, totalBytes: Number.POSITIVE_INFINITY };
-/** One answer may take this share of the limit in addition to the state, and so may all watches together. */
+/** One write may take this share of the limit in addition to the state. */
 const SHARE = 0.5;
 /**
  * A compaction keeps the deletions of its own revision, and only a write makes a later one. So deleted keys count less:
  * deleting all keys and compacting must free enough memory for that write.
  */
 const DELETED_DISCOUNT = 0.25;
-/** The heap that one watch uses. */
-const WATCH_BYTES = 1200;
-const EVENT_BYTES = 400;
-const LISTED_KEY_BYTES = 160;
+/** Events that are read and not yet sent may take this share, once for new ones and once for those from history. */
+const GATHERED_SHARE = 1 / 16;
+const MIN_GATHERED_BYTES = MIB;
+/** Below this cluster version, a member may run a release that builds the answer to every write. */
+const LOCAL_ANSWERS_VERSION = 6;
 /** A refusal is logged at most so often. */
 const LOG_INTERVAL_MS = 10_000;
 
@@ -63,14 +56,9 @@ export class MemoryBudget {
     this.own = { memberId: deps.id, ...(deps.memoryLimit ?? NO_LIMIT) };
   }
 
-  /** The most watches on this member. */
-  get maxWatches(): number {
-    return Math.floor((SHARE * this.own.heapBytes) / WATCH_BYTES);
-  }
-
-  /** The most events of one revision for a watch on this member. */
-  get maxEvents(): number {
-    return Math.floor((SHARE * this.own.heapBytes) / EVENT_BYTES);
+  /** The limit for the answer to a call that has no budget, such as one from within the process. */
+  get maxAnswerBytes(): number {
+    return Math.min(this.own.heapBytes, SHARE * this.own.totalBytes);
   }
 
   /** Why the state must not grow; null if it may. */
@@ -102,28 +90,24 @@ export class MemoryBudget {
 
   /** Checks what `hasRoom` does not cover; null if the command may be proposed. */
   refusal(command: object, request: object): RpcError | null {
-    if (command === commands.txn) return this.#refuseWrite(request as TxnRequest);
-    if (command === commands.deleteRange && (request as DeleteRangeRequest).prevKv) {
-      const success = [{ requestDeleteRange: request as DeleteRangeRequest }];
-      return this.#refuseWrite({ compare: [], success, failure: [] });
-    }
     return this.#isRefused(this.#fullTable(command, request)) ? RpcError.from(etcdErrors.noSpace) : null;
   }
 
-  /** Throws an RpcError if the answer to a read would take too much of this member's memory. */
-  demandForAnswer(memory: Memory): void {
-    const excess = this.#excess(memory, SHARE, this.own);
-    if (excess !== null) throw answerTooLarge(excess);
+  /** Throws an RpcError if a write would need too much memory on the members that do not answer it. */
+  demandOfVoters({ responseBytes, rewrittenBytes }: WriteSize): void {
+    const rewritten =
+      rewrittenBytes > 0 ? this.#excessOfAny({ heapBytes: 0, totalBytes: rewrittenBytes }, SHARE) : null;
+    if (rewritten !== null) throw tooLarge(`the values that ignore_value keeps would take ${rewritten}`);
+    if (responseBytes === 0 || this.#deps.state.version >= LOCAL_ANSWERS_VERSION) return;
+    const excess = this.#excessOfAny({ heapBytes: responseBytes, totalBytes: responseBytes }, SHARE);
+    if (excess !== null) throw tooLarge(`the answer would take ${excess}`);
   }
 
-  /** The same for the list of the keys of a lease. */
-  demandForKeysOf(lease: bigint): void {
-    let heapBytes = 0;
-    this.#deps.state.mvcc.everyLeasedKey(lease, ({ length }) => {
-      heapBytes += LISTED_KEY_BYTES + length;
-      return true;
-    });
-    this.demandForAnswer({ heapBytes, totalBytes: heapBytes });
+  /** `bytes` is what the answer needs at least. */
+  answerTooLarge(bytes: number, maxBytes: number): RpcError {
+    const member = this.#nameOf(this.own.memberId);
+    const excess = `${inMib(bytes)} of memory or more, and member ${member} has ${inMib(maxBytes)} for one answer`;
+    return tooLarge(`the answer would take ${excess}: ${TOTAL.remedy}`);
   }
 
   #counted(): Memory {
@@ -132,12 +116,6 @@ export class MemoryBudget {
       heapBytes: heapBytes - DELETED_DISCOUNT * deleted.heapBytes,
       totalBytes: totalBytes - DELETED_DISCOUNT * deleted.totalBytes,
     };
-  }
-
-  /** Every member makes the response to a write, and again after a restart. */
-  #refuseWrite(request: TxnRequest): RpcError | null {
-    const excess = this.#excessOfAny(this.#deps.state.mvcc.memoryOfResponse(request), SHARE);
-    return excess === null ? null : answerTooLarge(excess);
   }
 
   #fullTable(command: object, request: object): string | null {
@@ -163,8 +141,12 @@ export class MemoryBudget {
     const { field, name } = resource;
     // Without flags, the heap's limit follows the memory of the machine.
     const { remedy } = this.#deps.isUnattended ? TOTAL : resource;
-    const member = this.#deps.state.members.get(limit.memberId)?.name || formatId(limit.memberId);
+    const member = this.#nameOf(limit.memberId);
     return `${inMib(memory[field])} of ${name}, and member ${member} has ${inMib(share * limit[field])} for that: ${remedy}`;
+  }
+
+  #nameOf(memberId: number): string {
+    return this.#deps.state.members.get(memberId)?.name || formatId(memberId);
   }
 
   #isRefused(reason: string | null): boolean {
@@ -177,8 +159,13 @@ export class MemoryBudget {
   }
 }
 
-function answerTooLarge(excess: string): RpcError {
-  const text = `understudy: the answer would take ${excess}, or ask for fewer keys at a time`;
+/** See the option of `Mvcc`. */
+export function maxGatheredBytes({ heapBytes, totalBytes }: Memory): number {
+  return Math.max(MIN_GATHERED_BYTES, Math.floor(GATHERED_SHARE * Math.min(heapBytes, totalBytes)));
+}
+
+function tooLarge(reason: string): RpcError {
+  const text = `understudy: ${reason}, or ask for fewer keys at a time`;
   return new RpcError(StatusCode.RESOURCE_EXHAUSTED, text, { outcome: 'not-applied', retryable: false });
 }
 

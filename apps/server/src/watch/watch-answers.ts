@@ -6,7 +6,8 @@ import type { Event, WatchBatch } from '@understudy/mvcc';
 import type { ResponseHeader, WatchResponse } from '@understudy/protocol';
 import { splitBatch } from './watch-fragments.js';
 
-type WatchId = WatchResponse['watchId'];
+/** A watch id as the client chose it: a number if that is exact. */
+export type WatchId = WatchResponse['watchId'];
 
 interface Made {
   readonly watchId: WatchId;
@@ -49,7 +50,7 @@ function withId({ header, fragment, events }: WatchResponse, watchId: WatchId): 
   return answerOf(header, watchId, events, fragment);
 }
 
-function answerOf(
+export function answerOf(
   header: WatchResponse['header'],
   watchId: WatchId,
   events: WatchResponse['events'],

@@ -2,7 +2,7 @@
  * Splits a batch of events into answers of a limited size: between revisions, and within a revision only if the client
  * accepts fragments. The revision of an answer is the last one that it completes, so that a client may resume after it.
  */
-import type { Event, WatchBatch } from '@understudy/mvcc';
+import { type Event, RESULT_BYTES, type WatchBatch } from '@understudy/mvcc';
 
 /** The size of an event without its keys and values. */
 const EVENT_OVERHEAD_BYTES = 64;
@@ -40,6 +40,13 @@ export function splitBatch(batch: WatchBatch, fragments: boolean, maxBytes: numb
   }
   pieces.push({ revision: batch.revision, events: begin === 0 ? events : events.slice(begin), fragment: false });
   return pieces;
+}
+
+/** The memory that a batch takes until it is sent. */
+export function memoryOf({ events }: WatchBatch): number {
+  let bytes = 0;
+  for (const event of events) bytes += RESULT_BYTES + sizeOf(event);
+  return bytes;
 }
 
 function sizeOf({ kv, prevKv }: Event): number {

@@ -2,11 +2,11 @@
  * etcdserverpb.Watch: one stream has many watches, distinguished by id. If a client cannot keep up with a watch, its
  * events stay in the state machine's history, never in an unlimited buffer here.
  */
-import type { Watch, WatchBatch } from '@understudy/mvcc';
+import type { Watch } from '@understudy/mvcc';
 import {
   etcdErrors,
   FilterType,
-  RpcError,
+  type RpcError,
   StatusCode,
   type WatchCancelRequest,
   type WatchCreateRequest,
@@ -14,28 +14,32 @@ import {
   type WatchResponse,
   WatchService,
 } from '@understudy/protocol';
-import { type Call, type ServiceTableBuilder, type TypedStreamHandler, toRpcError } from '@understudy/rpc-server';
+import {
+  type Call,
+  type ServiceTableBuilder,
+  type Streamable,
+  type TypedStreamHandler,
+  toRpcError,
+} from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { AUTHORIZED_AS, OngoingRead } from '../auth/ongoing-read.js';
 import type { Member } from '../member/member.js';
 import { BlockedWatches } from './blocked-watches.js';
 import { readerWatches } from './reader-watches.js';
-import { WatchAnswers } from './watch-answers.js';
+import { answerOf, WatchAnswers, type WatchId } from './watch-answers.js';
+import { WatchOutput } from './watch-output.js';
 
 /** How soon a request for progress is checked again while a watch of the stream is behind. */
 const PROGRESS_RETRY_MS = 100;
-/** Answers that may wait for the connection; only a client that sends requests without reading reaches this limit. */
-const MAX_BACKLOG = 100_000;
+/** The memory of a watch, beside its range. That is kept as it came, and again as text. */
+const WATCH_BYTES = 1200;
 /** The watch id on an answer that is about no single watch. */
 const NO_WATCH = -1;
 /** An empty key in a watch means the first key there can be. */
 const FIRST_KEY = new Uint8Array([0]);
 
-/** A watch id as the client chose it: a number if that is exact. */
-type WatchId = WatchCreateRequest['watchId'];
-
 interface Sink {
-  send(message: WatchResponse): boolean;
+  send(message: Streamable<WatchResponse>): boolean;
   end(error?: unknown): void;
 }
 
@@ -53,8 +57,10 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   readonly #sink: Sink;
   readonly #access: Access;
   readonly #call: Call;
-  readonly #answers: WatchAnswers;
+  readonly #output: WatchOutput;
   readonly #watches = new Map<WatchId, Watch>();
+  /** The memory that each watch has in the process's budget. */
+  readonly #keptBytes = new Map<WatchId, number>();
   #closed = false;
   /** Watches to create when the caller is identified. */
   #pending = 0;
@@ -64,11 +70,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   /** The revision at which all watches were last found up to date; null if one may not be any more. */
   #upToDateAt: number | null = null;
   readonly #wantsProgress = new Set<WatchId>();
-  /** The connection's buffer is full: nothing is sent until it drains. */
-  #full = false;
-  /** Events that were taken from the state before the buffer was full: the rest of a batch, and what followed it. */
-  #backlog: WatchResponse[] = [];
-  readonly #blocked = new BlockedWatches(() => !this.#full);
+  readonly #blocked = new BlockedWatches(() => this.#output.isReady);
   #halfClosed = false;
 
   constructor(member: Member, sink: Sink, access: Access, call: Call, answers: WatchAnswers) {
@@ -76,7 +78,17 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     this.#sink = sink;
     this.#access = access;
     this.#call = call;
-    this.#answers = answers;
+    this.#output = new WatchOutput({
+      member,
+      call,
+      answers,
+      send: (message) => sink.send(message),
+      onReady: () => {
+        this.#blocked.resume();
+        this.#endIfOver();
+      },
+      onFailure: (error) => this.#fail(error),
+    });
     member.metrics.counts.watchStreams += 1;
   }
 
@@ -87,13 +99,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   }
 
   onDrain(): void {
-    if (!this.#full) return;
-    this.#full = false;
-    const waiting = this.#takeBacklog();
-    for (const response of waiting) this.#send(response);
-    if (this.#full) return;
-    this.#blocked.resume();
-    this.#endIfOver();
+    this.#output.onDrain();
   }
 
   /** As in etcd, a client that sends no more still receives, until nothing more can follow. */
@@ -110,14 +116,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     for (const watch of this.#watches.values()) watch.cancel();
     this.#watches.clear();
     this.#blocked.clear();
-    this.#takeBacklog();
-  }
-
-  #takeBacklog(): readonly WatchResponse[] {
-    const waiting = this.#backlog;
-    this.#backlog = [];
-    for (const { events } of waiting) this.#member.metrics.counts.pendingEvents -= events.length;
-    return waiting;
+    this.#output.close();
   }
 
   /** If this member would refuse the caller, it first makes sure that its state is up to date. */
@@ -126,9 +125,9 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
       this.#refuse(etcdErrors.compacted.text);
       return;
     }
-    const { state, memory } = this.#member;
-    if (state.mvcc.stats().watches + this.#pending >= memory.maxWatches) {
-      this.#refuse(`understudy: this member has ${memory.maxWatches} watches, which is the limit for its heap size`);
+    if (this.#call.memory?.keep(bytesOf(request)) === false) {
+      const { watches } = this.#member.state.mvcc.stats();
+      this.#refuse(`understudy: this member has ${watches} watches, and no memory for more watches or connections`);
       return;
     }
     try {
@@ -145,7 +144,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     this.#access
       .demand(AUTHORIZED_AS, request, this.#call)
       .then(() => this.#create(request))
-      .catch((error: unknown) => this.#notCreated(toRpcError(error)))
+      .catch((error: unknown) => this.#notCreated(request, toRpcError(error)))
       .finally(() => {
         this.#pending -= 1;
         this.#endIfOver();
@@ -153,9 +152,9 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   }
 
   /** Clients never retry a cancelled watch. So a member that cannot decide ends the stream, which they resume. */
-  #notCreated(error: RpcError): void {
+  #notCreated(request: WatchCreateRequest, error: RpcError): void {
     if (error.code === StatusCode.UNAVAILABLE) this.#fail(error);
-    else this.#refuse(reasonOf(error));
+    else this.#refuseAdmitted(request, reasonOf(error));
   }
 
   #fail(error: RpcError): void {
@@ -168,6 +167,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   #create(request: WatchCreateRequest): void {
     if (this.#closed) return;
     let id: WatchId = NO_WATCH;
+    const { fragment } = request;
     const reading = new OngoingRead({
       access: this.#access,
       call: this.#call,
@@ -182,30 +182,31 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
         startRevision: request.startRevision,
         prevKv: request.prevKv,
         requiresPrevKv: true,
-        maxEvents: this.#member.memory.maxEvents,
         noPut: request.filters.includes(FilterType.NOPUT),
         noDelete: request.filters.includes(FilterType.NODELETE),
       },
       {
-        events: (batch) => reading.permitted() && this.#events(id, batch, request.fragment),
+        events: (batch) => reading.permitted() && (this.#output.offer(id, batch, fragment) || this.#block(id)),
+        long: (revision) => reading.permitted() && (this.#output.offerLong(id, revision, fragment) || this.#block(id)),
         compacted: (compactRevision) => this.#compacted(id, compactRevision),
       },
     );
     if (!opened.ok) {
-      this.#refuse('mvcc: watcher range is empty');
+      this.#refuseAdmitted(request, 'mvcc: watcher range is empty');
       return;
     }
     const chosen = this.#chooseId(request.watchId);
     if (chosen === null) {
       opened.watch.cancel();
-      this.#refuse('mvcc: duplicate watch ID provided on the WatchStream');
+      this.#refuseAdmitted(request, 'mvcc: duplicate watch ID provided on the WatchStream');
       return;
     }
     id = chosen;
     this.#watches.set(id, opened.watch);
+    this.#keptBytes.set(id, bytesOf(request));
     if (opened.watch.progress() !== this.#upToDateAt) this.#upToDateAt = null;
     // The state sends a watch nothing before its next turn, so this comes before the first event.
-    this.#send({ ...this.#response(id), created: true });
+    this.#output.send({ ...this.#response(id), created: true });
     if (request.progressNotify) this.#notifyProgress(id);
   }
 
@@ -215,7 +216,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     if (watch === undefined) return;
     watch.cancel();
     this.#forget(id);
-    this.#send({ ...this.#response(id), canceled: true, cancelReason: reasonOf(error) });
+    this.#output.send({ ...this.#response(id), canceled: true, cancelReason: reasonOf(error) });
     this.#endIfOver();
   }
 
@@ -231,41 +232,42 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     if (watch === undefined) return;
     watch.cancel();
     this.#forget(watchId);
-    this.#send({ ...this.#response(watchId), canceled: true });
+    this.#output.send({ ...this.#response(watchId), canceled: true });
     this.#endIfOver();
   }
 
-  #events(id: WatchId, batch: WatchBatch, fragments: boolean): boolean {
-    if (this.#full || this.#backlog.length > 0) {
-      this.#blocked.add(this.#watches.get(id) as Watch);
-      return false;
-    }
-    for (const answer of this.#answers.to(id, batch, fragments)) {
-      this.#member.metrics.counts.watchEvents += answer.events.length;
-      this.#send(answer);
-    }
-    return true;
+  #block(id: WatchId): false {
+    this.#blocked.add(this.#watches.get(id) as Watch);
+    return false;
   }
 
   #compacted(id: WatchId, compactRevision: number): void {
     this.#forget(id);
     // As etcd's: it is up to no revision.
-    this.#send({ ...this.#response(id, 0), canceled: true, compactRevision });
+    this.#output.send({ ...this.#response(id, 0), canceled: true, compactRevision });
     this.#endIfOver();
   }
 
   #refuse(reason: string): void {
-    this.#send({ ...this.#response(NO_WATCH), created: true, canceled: true, cancelReason: reason });
+    this.#output.send({ ...this.#response(NO_WATCH), created: true, canceled: true, cancelReason: reason });
+  }
+
+  #refuseAdmitted(request: WatchCreateRequest, reason: string): void {
+    this.#call.memory?.keep(-bytesOf(request));
+    this.#refuse(reason);
   }
 
   #forget(id: WatchId): void {
+    this.#call.memory?.keep(-(this.#keptBytes.get(id) ?? 0));
+    this.#keptBytes.delete(id);
+    this.#output.dropReserve();
     this.#blocked.remove(this.#watches.get(id) as Watch);
     this.#watches.delete(id);
     this.#wantsProgress.delete(id);
   }
 
   #endIfOver(): void {
-    const idle = this.#watches.size === 0 && this.#pending === 0 && this.#backlog.length === 0;
+    const idle = this.#watches.size === 0 && this.#pending === 0 && this.#output.isEmpty;
     if (this.#halfClosed && idle && !this.#closed) this.#sink.end();
   }
 
@@ -274,7 +276,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     if (this.#progressRetry !== null) return;
     if (this.#upToDateAt !== this.#member.state.mvcc.revision) this.#upToDateAt = this.#progressOfAll();
     if (this.#upToDateAt !== null) {
-      this.#send(this.#response(NO_WATCH, this.#upToDateAt));
+      this.#output.send(this.#response(NO_WATCH, this.#upToDateAt));
       return;
     }
     this.#progressRetry = setTimeout(() => {
@@ -298,34 +300,18 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     this.#progressTimer ??= setInterval(() => {
       for (const wanting of this.#wantsProgress) {
         const revision = this.#watches.get(wanting)?.progress() ?? null;
-        if (revision !== null) this.#send(this.#response(wanting, revision));
+        if (revision !== null) this.#output.send(this.#response(wanting, revision));
       }
     }, this.#member.config.watchProgressIntervalMs);
   }
 
-  /** Keeps the order: if something waits already, this is queued behind it. */
-  #send(response: WatchResponse): void {
-    if (this.#full) {
-      this.#backlog.push(response);
-      this.#member.metrics.counts.pendingEvents += response.events.length;
-      if (this.#backlog.length > MAX_BACKLOG) this.#fail(RpcError.from(etcdErrors.tooManyRequests));
-    } else if (!this.#sink.send(response)) {
-      this.#full = true;
-    }
-  }
-
   #response(watchId: WatchId, revision?: number): WatchResponse {
-    return {
-      header: this.#member.header(revision),
-      watchId,
-      created: false,
-      canceled: false,
-      compactRevision: 0,
-      cancelReason: '',
-      fragment: false,
-      events: [],
-    };
+    return answerOf(this.#member.header(revision), watchId, [], false);
   }
+}
+
+function bytesOf({ key, rangeEnd }: WatchCreateRequest): number {
+  return WATCH_BYTES + 2 * (key.length + rangeEnd.length);
 }
 
 /** Formats an error as gRPC for Go does, which is what etcd's clients look for. */

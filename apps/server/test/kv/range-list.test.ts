@@ -5,7 +5,8 @@ import { runTask } from '@understudy/protocol/internal';
 import { StreamedList } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readRange } from '../../src/kv/range-list.js';
-import { flushMvcc, type MemoryMvcc, openMemoryMvcc, roomOf } from '../memory-mvcc.js';
+import { UNLIMITED } from '../call-memory.js';
+import { flushMvcc, type MemoryMvcc, openMemoryMvcc } from '../memory-mvcc.js';
 
 const KEYS = 12_000;
 const HOLD_MS = 60_000;
@@ -35,7 +36,7 @@ function putAll(): void {
 async function listOf(request: RangeRequest): Promise<StreamedList<KeyValue>> {
   const opened = mvcc.openRange(request);
   if (!opened.ok) throw new Error(opened.reason);
-  const list = await runTask({}, readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor));
+  const list = await runTask({}, readRange({ state: { mvcc } } as never, opened.cursor, UNLIMITED));
   if (!(list instanceof StreamedList)) throw new Error(`a list of ${list.length} was read at once`);
   return list;
 }
@@ -89,7 +90,7 @@ it.each([
 it('a short range is read at once', async () => {
   const opened = mvcc.openRange({ ...all, limit: 1500 });
   if (!opened.ok) throw new Error(opened.reason);
-  const kvs = await runTask({}, readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor));
+  const kvs = await runTask({}, readRange({ state: { mvcc } } as never, opened.cursor, UNLIMITED));
   expect(kvs).toHaveLength(1500);
   expect(mvcc.stats().readers).toBe(0);
 });
@@ -97,9 +98,7 @@ it('a short range is read at once', async () => {
 it('a filter that leaves few of many keys gives a short range', async () => {
   const opened = mvcc.openRange({ ...all, minModRevision: mvcc.revision - 39 });
   if (!opened.ok) throw new Error(opened.reason);
-  expect(await runTask({}, readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor))).toHaveLength(
-    40,
-  );
+  expect(await runTask({}, readRange({ state: { mvcc } } as never, opened.cursor, UNLIMITED))).toHaveLength(40);
 });
 
 it('a page of large values is encoded at once, and survives the reuse of the memory that it was read from', async () => {

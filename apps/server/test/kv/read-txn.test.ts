@@ -5,7 +5,8 @@ import { shareTurn } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readTxn } from '../../src/kv/read-txn.js';
 import type { Member } from '../../src/member/member.js';
-import { type MemoryMvcc, openMemoryMvcc, roomOf } from '../memory-mvcc.js';
+import { UNLIMITED } from '../call-memory.js';
+import { type MemoryMvcc, openMemoryMvcc } from '../memory-mvcc.js';
 
 const KEYS = 6000;
 /** Longer than the share of long work in a turn. */
@@ -19,7 +20,7 @@ let member: Member;
 beforeEach(async () => {
   ({ mvcc } = await openMemoryMvcc());
   for (let at = 0; at < KEYS; at++) mvcc.put(PutRequest.create({ key: bytes(`k${at}`), value: bytes('value') }));
-  member = { state: { mvcc }, memory: roomOf(mvcc), header: () => ({}) } as unknown as Member;
+  member = { state: { mvcc }, header: () => ({}) } as unknown as Member;
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -36,9 +37,9 @@ it('a transaction that fails leaves no range open, and no timer that keeps the s
     };
     return txn;
   };
-  await expect(runTask({}, readTxn(member, TxnRequest.create({ success: [all, all, all] })))).rejects.toThrow(
-    'the disk is gone',
-  );
+  await expect(
+    runTask({}, readTxn(member, TxnRequest.create({ success: [all, all, all] }), UNLIMITED)),
+  ).rejects.toThrow('the disk is gone');
   expect(mvcc.stats().readers).toBe(0);
   expect(vi.getTimerCount()).toBe(0);
 });
@@ -56,7 +57,7 @@ it('a transaction of many small reads does not wait behind another long answer f
     }
   };
   const ended = other();
-  const { responses } = await runTask({}, readTxn(member, TxnRequest.create({ success })));
+  const { responses } = await runTask({}, readTxn(member, TxnRequest.create({ success }), UNLIMITED));
   done = true;
   await ended;
   expect(responses).toHaveLength(success.length);

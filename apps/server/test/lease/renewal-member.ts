@@ -45,6 +45,7 @@ export class RenewalMember {
       state: this.#state,
       config: { electionTimeoutMs: 1000, maxRequestBytes: 1024, initialRootPassword: null },
       metrics: { counts: { leasesRenewed: 0 }, rpcs: new RpcCounts() },
+      memory: { maxAnswerBytes: Number.POSITIVE_INFINITY },
       replay: { over: true },
       convertError: Member.prototype.convertError,
       findings: { isWithheld: () => false, identity: { secondLeader: null } },

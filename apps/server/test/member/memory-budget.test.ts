@@ -1,27 +1,13 @@
-import type { Mvcc } from '@understudy/mvcc';
-import {
-  AuthRoleAddRequest,
-  AuthService,
-  DeleteRangeRequest,
-  PutRequest,
-  RangeRequest,
-  SortOrder,
-  TxnRequest,
-} from '@understudy/protocol';
-import { runTask } from '@understudy/protocol/internal';
+import type { Mvcc, WriteSize } from '@understudy/mvcc';
+import { AuthRoleAddRequest, AuthService, PutRequest } from '@understudy/protocol';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { authChange, commands } from '@understudy/state-machine';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { readTxn } from '../../src/kv/read-txn.js';
-import type { Member } from '../../src/member/member.js';
 import { memoryLimitOf } from '../../src/process/memory-limit.js';
 import { openMemoryMvcc, roomOf } from '../memory-mvcc.js';
 
 const MIB = 1024 * 1024;
 const KEYS = 2000;
-const all = { key: Buffer.from('k'), rangeEnd: Buffer.from('l') };
-const ranges = (count: number, more: Partial<RangeRequest> = {}): TxnRequest =>
-  TxnRequest.create({ success: new Array(count).fill({ requestRange: RangeRequest.create({ ...all, ...more }) }) });
 
 let mvcc: Mvcc;
 
@@ -93,51 +79,19 @@ it('users and roles have a limit of their own, whatever the heap', () => {
   expect(roles).toBe(32);
 });
 
-describe('an answer that would not fit', () => {
-  const limit = { heapBytes: 4 * MIB, totalBytes: 64 * MIB };
-  const refused = /the answer would take .* member alone has/;
+describe('a write that is large for another voter', () => {
+  const ladder = { memoryLimits: [{ memberId: 2, heapBytes: MIB, totalBytes: MIB }] };
+  const demand = (version: number, size: Partial<WriteSize>) => () =>
+    roomOf(mvcc, undefined, { ladder, version }).demandOfVoters({ responseBytes: 0, rewrittenBytes: 0, ...size });
 
-  it('is refused before a write is proposed', () => {
-    const room = roomOf(mvcc, limit);
-    expect(room.refusal(commands.txn, ranges(1))).toBeNull();
-    expect(room.refusal(commands.txn, ranges(100, { limit: 10 }))).toBeNull();
-    expect(room.refusal(commands.txn, ranges(100))?.text).toMatch(refused);
-    const small = roomOf(mvcc, { ...limit, heapBytes: MIB });
-    expect(small.refusal(commands.deleteRange, DeleteRangeRequest.create(all))).toBeNull();
-    expect(small.refusal(commands.deleteRange, DeleteRangeRequest.create({ ...all, prevKv: true }))?.text).toMatch(
-      refused,
-    );
+  it('by its answer is refused only while that voter may build every answer', () => {
+    expect(demand(5, { responseBytes: MIB })).toThrow(/the answer would take .* member 0*2 has 0.5 MiB/);
+    expect(demand(5, { responseBytes: MIB / 4 })).not.toThrow();
+    expect(demand(6, { responseBytes: MIB })).not.toThrow();
   });
 
-  it('is refused if it has one large value many times', () => {
-    mvcc.put(PutRequest.create({ key: all.key, value: new Uint8Array(MIB) }));
-    const request = ranges(100, { rangeEnd: new Uint8Array(0) });
-    expect(roomOf(mvcc, limit).refusal(commands.txn, request)?.text).toMatch(refused);
-  });
-
-  it.each([
-    ['many ranges', ranges(100), limit],
-    [
-      'a sorted range',
-      ranges(1, { sortOrder: SortOrder.DESCEND, sortTarget: 3, keysOnly: true }),
-      { ...limit, heapBytes: MIB / 2 },
-    ],
-  ])('ends a read of %s, and leaves nothing open', async (_name, request, memoryLimit) => {
-    const member = { state: { mvcc }, memory: roomOf(mvcc, memoryLimit), header: () => ({}) } as unknown as Member;
-    await expect(runTask({}, readTxn(member, request))).rejects.toThrow(refused);
-    expect(mvcc.stats().readers).toBe(0);
-  });
-
-  it('is not refused for the keys that a sorted range with a limit passes over', async () => {
-    const memory = roomOf(mvcc, { ...limit, heapBytes: MIB / 8 });
-    const member = { state: { mvcc }, memory, header: () => ({}) } as unknown as Member;
-    const request = ranges(1, { sortOrder: SortOrder.DESCEND, sortTarget: 3, limit: 1 });
-    const answer = await runTask({}, readTxn(member, request));
-    expect(answer).toMatchObject({ responses: [{ responseRange: { kvs: [{}], more: true } }] });
-  });
-
-  it('is refused if it lists the keys of a large lease', () => {
-    expect(() => roomOf(mvcc, limit).demandForKeysOf(7n)).not.toThrow();
-    expect(() => roomOf(mvcc, { ...limit, heapBytes: MIB / 2 }).demandForKeysOf(7n)).toThrow(refused);
+  it('by the values that it writes again is always refused', () => {
+    expect(demand(6, { rewrittenBytes: MIB })).toThrow('the values that ignore_value keeps would take');
+    expect(demand(6, { rewrittenBytes: MIB / 4 })).not.toThrow();
   });
 });

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PutRequest, WatchRequest, type WatchResponse } from '@understudy/protocol';
-import { ServiceTableBuilder, type StreamHandler, type StreamSink } from '@understudy/rpc-server';
+import { ServiceTableBuilder, StreamedList, type StreamHandler, type StreamSink } from '@understudy/rpc-server';
 import { type Command, commands, encodeEntry, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -10,8 +10,9 @@ import { Access } from '../../src/auth/access.js';
 import type { Member } from '../../src/member/member.js';
 import { MemberCounts } from '../../src/telemetry/member-counts.js';
 import { addWatchService } from '../../src/watch/watch-stream.js';
-import { roomOf } from '../memory-mvcc.js';
+import { TestMemory } from '../call-memory.js';
 
+const mvccOptions = { maxGatheredBytes: 2 ** 23 };
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** A fake connection that can be full, and records the messages. */
@@ -41,23 +42,24 @@ let directory: string;
 let state: ReplicatedState;
 let door: Door;
 let stream: StreamHandler;
+let memory: TestMemory;
 let index = 0;
 let openStream: () => { door: Door; stream: StreamHandler };
 
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'watch-stream-'));
-  state = await ReplicatedState.open({ directory: await StateDirectory.open(directory), mvccOptions: {} });
+  state = await ReplicatedState.open({ directory: await StateDirectory.open(directory), mvccOptions });
+  memory = new TestMemory(2 ** 26);
   const header = (revision = state.mvcc.revision) => ({ clusterId: 1, memberId: 1, revision, raftTerm: 1 });
   const table = new ServiceTableBuilder();
   const config = { maxRequestBytes: 1024 * 1024, watchProgressIntervalMs: 50 };
   const metrics = { counts: new MemberCounts() };
-  const memory = roomOf(state.mvcc, { heapBytes: 2 ** 22, totalBytes: 2 ** 30 });
-  const member = { state, header, config, metrics, memory } as unknown as Member;
+  const member = { state, header, config, metrics } as unknown as Member;
   addWatchService(table, member, new Access(member, null, 60_000));
   const [open] = [...table.streams.values()];
   openStream = () => {
     const sink = new Door();
-    return { door: sink, stream: open?.(sink, { raw: null, timeoutMs: undefined }) as StreamHandler };
+    return { door: sink, stream: open?.(sink, { raw: null, timeoutMs: undefined, memory }) as StreamHandler };
   };
   ({ door, stream } = openStream());
 });
@@ -133,7 +135,11 @@ describe('a watch stream', () => {
     ]);
   });
 
-  it('refuses more watches than the heap has room for, until one has ended', () => {
+  it('refuses more watches than it has memory for, until one has ended', () => {
+    memory.maxKeptBytes = 100_000;
+    create({ rangeEnd: bytes('0') });
+    expect(memory.keptBytes).toBe(0);
+    create();
     while (door.sent.at(-1)?.canceled !== true && door.sent.length < 10_000) create();
     expect(door.sent.at(-1)?.cancelReason).toContain(`has ${state.mvcc.stats().watches} watches`);
     ask({ cancelRequest: { watchId: 0 } });
@@ -287,5 +293,76 @@ describe('a watch stream', () => {
     expect(state.mvcc.stats().watches).toBe(2);
     stream.onClose();
     expect(state.mvcc.stats().watches).toBe(0);
+  });
+});
+
+describe('under a busy budget, a watch', () => {
+  it('waits, and then gets every event', async () => {
+    create();
+    memory.setFree(0);
+    const revisions = [put('a'), put('b')];
+    expect([door.revisions, memory.waiting.size]).toEqual([[], 1]);
+    memory.setFree(memory.maxBytes);
+    await waitUntil('the events', () => door.revisions.length === 2);
+    expect([door.revisions, door.ended, memory.heldBytes]).toEqual([revisions, false, 0]);
+  });
+
+  it('holds the memory of its events until the client has taken them', () => {
+    create();
+    door.room = 1;
+    put('a', new Uint8Array(100_000));
+    expect(memory.heldBytes).toBeGreaterThan(100_000);
+    stream.onDrain();
+    expect(memory.heldBytes).toBe(0);
+  });
+});
+
+describe('a deletion whose previous values exceed the memory for events', () => {
+  const KEYS = 100;
+  let revision: number;
+
+  function watchDeletion(fragment: boolean): void {
+    for (let at = 0; at < KEYS; at++) put(`k${at}`, new Uint8Array(100_000));
+    create({ prevKv: true, fragment });
+    create({ key: bytes('a'), rangeEnd: bytes('b') });
+    apply(commands.deleteRange, { key: bytes('k'), rangeEnd: bytes('l'), prevKv: false });
+    revision = state.mvcc.revision;
+    put('y');
+  }
+
+  it('is sent in fragments, before the next revision', async () => {
+    watchDeletion(true);
+    await waitUntil('all events', () => door.revisions.length === KEYS + 1);
+    expect(door.revisions).toEqual([...Array(KEYS).fill(revision), revision + 1]);
+    const answers = door.sent.filter(({ events }) => events[0]?.prevKv !== undefined);
+    expect(answers.map(({ fragment }) => fragment)).toEqual([...Array(KEYS / 2 - 1).fill(true), false]);
+    await waitUntil('nothing is held', () => state.mvcc.stats().readers === 0 && memory.heldBytes === 0);
+  });
+
+  it('is one answer without `fragment`, which is read while it is sent', async () => {
+    door.room = 3;
+    watchDeletion(false);
+    await waitUntil('the answer', () => door.sent.length === 3);
+    const list = door.sent.pop()?.events as unknown as StreamedList<WatchResponse['events'][number]>;
+    expect(list).toBeInstanceOf(StreamedList);
+    const [measured, previous]: [number[], number[]] = [[], []];
+    while (list.measure((length) => measured.push(length)));
+    for (let piece = list.next(); piece !== null; piece = list.next()) {
+      for (const { prevKv } of piece) previous.push(prevKv?.value.length ?? 0);
+    }
+    expect([measured.length, previous]).toEqual([KEYS, Array(KEYS).fill(100_000)]);
+    expect(door.revisions).toEqual([]);
+    stream.onDrain();
+    await waitUntil('the next revision', () => door.revisions.length === 1);
+    expect(state.mvcc.stats().readers).toBe(0);
+  });
+
+  it('no longer delays compaction when its client has gone', async () => {
+    door.room = 3;
+    watchDeletion(true);
+    await waitUntil('the first fragment', () => door.sent.length === 3);
+    expect(state.mvcc.stats().readers).toBe(1);
+    stream.onClose();
+    expect(state.mvcc.stats().readers).toBe(0);
   });
 });

@@ -16,6 +16,16 @@ export interface KeyValue {
   readonly lease: bigint;
 }
 
+/** The heap for the objects of one version in a response, or of one event, beside their keys and values. */
+export const RESULT_BYTES = 400;
+
+/** The memory of versions that were read. */
+export function bytesOfResults(kvs: readonly KeyValue[]): number {
+  let bytes = 0;
+  for (const { key, value } of kvs) bytes += RESULT_BYTES + key.length + value.length;
+  return bytes;
+}
+
 export const EventType = { put: 0, delete: 1 } as const;
 export type EventType = (typeof EventType)[keyof typeof EventType];
 

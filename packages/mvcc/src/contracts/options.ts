@@ -24,6 +24,11 @@ export interface MvccOptions {
    * batch for a watch of large values.
    */
   readonly catchUpBytes?: number;
+  /**
+   * The memory for events that are read but not yet passed to their sinks, previous values included: once for new events,
+   * and once for those from history. A revision that needs more goes to `WatchSink.long`. Default: no limit.
+   */
+  readonly maxGatheredBytes?: number | undefined;
   /** Records read at a time while opening. Default 1,024. */
   readonly openRecords?: number;
   /**
@@ -51,6 +56,7 @@ export interface ResolvedOptions {
   readonly maxPendingDeletes: number;
   readonly catchUpRecords: number;
   readonly catchUpBytes: number;
+  readonly maxGatheredBytes?: number;
   readonly openRecords: number;
   readonly checkpointIntervalMs: number;
   readonly now?: (() => number) | undefined;
@@ -73,6 +79,9 @@ export function resolveOptions(options: MvccOptions = {}): ResolvedOptions {
     catchUpBytes: integer('catchUpBytes', options.catchUpBytes ?? 1 << 20, 1, 2 ** 40),
     openRecords: integer('openRecords', options.openRecords ?? 1_024, 1, 100_000),
     checkpointIntervalMs: integer('checkpointIntervalMs', options.checkpointIntervalMs ?? 300_000, 1_000, 2 ** 40),
+    ...(options.maxGatheredBytes !== undefined && {
+      maxGatheredBytes: integer('maxGatheredBytes', options.maxGatheredBytes, 1, 2 ** 40),
+    }),
     ...(options.now && { now: options.now }),
     ...(options.omitDamagedValues && { omitDamagedValues: true }),
   };

@@ -18,7 +18,10 @@ interface Response {
 }
 
 interface WriteResponse extends Response {
-  /** The request was applied, but values are missing here: see the option `omitDamagedValues`. Only at the top level. */
+  /**
+   * The request was applied, but values are missing here: see `Allowance` and the option
+   * `omitDamagedValues`. Only at the top level.
+   */
   readonly isIncomplete?: true;
 }
 

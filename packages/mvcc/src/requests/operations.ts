@@ -3,7 +3,7 @@
  * do not end the revision. Requests must have been checked: only a range can be refused here, because of its revision.
  */
 import { endOf, keyOf } from '../contracts/key-bytes.js';
-import type { KeyValue } from '../contracts/key-value.js';
+import { bytesOfResults, type KeyValue, RESULT_BYTES } from '../contracts/key-value.js';
 import type { Outcome, Refusal } from '../contracts/outcome.js';
 import type { DeleteRangeRequest, PutRequest, RangeRequest } from '../contracts/request.js';
 import type { DeleteRangeResponse } from '../contracts/response.js';
@@ -13,7 +13,7 @@ import { keyValueOf, valueBytesOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
 import { asDamagedRecord, noSteps, Pace, STEP_KEYS, type Steps } from '../state/long-change.js';
 import type { Candidate } from './candidate.js';
-import { Omissions } from './omissions.js';
+import type { Omissions } from './omissions.js';
 import { RangeCursor } from './range-cursor.js';
 import { readRevision, select } from './selection.js';
 
@@ -27,6 +27,9 @@ export interface RangeFound {
   readonly count: number;
 }
 
+/** Stands for a range that is left out of an incomplete response. */
+export const NOTHING_FOUND: RangeFound = { kvs: [], more: false, count: 0 };
+
 export function runRange(state: KvState, request: RangeRequest): RangeFound | Refusal {
   const revision = readRevision(state, request.revision);
   if (typeof revision !== 'number') return revision;
@@ -37,15 +40,22 @@ export function runRange(state: KvState, request: RangeRequest): RangeFound | Re
 }
 
 /** Like `runRange`, in steps, for a range that is not a single key. Its revision must have been checked. */
-export function* readKeys(state: KvState, request: RangeRequest, pace: Pace): Steps<RangeFound> {
+export function* readKeys(state: KvState, request: RangeRequest, pace: Pace, omissions: Omissions): Steps<RangeFound> {
   const revision = request.revision > 0 ? request.revision : state.visibleRevision;
   const cursor = new RangeCursor(state, request, revision, () => {});
   const kvs: KeyValue[] = [];
   try {
-    while (!cursor.prepare(STEP_KEYS)) yield;
+    for (let [isPrepared, heldBytes] = [false, 0]; !isPrepared;) {
+      isPrepared = cursor.prepare(STEP_KEYS);
+      const addedBytes = Math.max(0, cursor.orderedBytes - heldBytes);
+      if (!omissions.admits(addedBytes)) return NOTHING_FOUND;
+      heldBytes += addedBytes;
+      if (!isPrepared) yield;
+    }
     for (;;) {
       const piece = cursor.next(PIECE_KEYS, PIECE_BYTES);
       if (piece.length === 0) break;
+      if (!omissions.admits(bytesOfResults(piece))) return NOTHING_FOUND;
       for (const kv of piece) kvs.push(kv);
       if (pace.isDue('read', PIECE_KEYS)) yield;
     }
@@ -107,7 +117,7 @@ export function* deleteKeys(
   // Valid for all steps, since deletions do not add keys to the index or remove them from it.
   const cursor = new KeyCursor(state.index, keyOf(request.key), endOf(request.rangeEnd));
   for (let entry = cursor.nextLive(); entry !== null; entry = cursor.nextLive()) {
-    if (pace.isDue(request.prevKv ? 'read' : 'visit')) yield;
+    if (pace.isDue(request.prevKv && !omissions.any ? 'read' : 'visit')) yield;
     while (request.prevKv && !omissions.any && prevKvs.length === deleted) {
       try {
         const prevKv = previousOf(state, entry, omissions);
@@ -126,9 +136,9 @@ export function* deleteKeys(
 export function* deleteRangeInSteps(
   state: KvState,
   request: DeleteRangeRequest,
+  omissions: Omissions,
   beforeEnd: () => Steps<void> = noSteps,
 ): Steps<Outcome<DeleteRangeResponse>> {
-  const omissions = new Omissions(state.omitDamagedValues);
   const deleted = yield* deleteKeys(state, request, new Pace(state.now), omissions);
   yield* beforeEnd();
   return omissions.mark(endDeletion(state, deleted));
@@ -140,6 +150,7 @@ export function endDeletion(state: KvState, { deleted, prevKvs }: Deleted): Outc
 }
 
 function previousOf(state: KvState, entry: KeyEntry, omissions: Omissions): KeyValue | undefined {
+  if (!omissions.admits(RESULT_BYTES + entry.size)) return undefined;
   try {
     return keyValueOf(state.reader.copy(entry, entry.newest), false);
   } catch (error) {

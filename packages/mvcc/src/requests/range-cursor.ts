@@ -14,6 +14,8 @@ import { countKeys, findLastKeys, firstKeys, isPlain, needsWalk, select } from '
 
 /** Keys looked up at a time. */
 const LOOK_AHEAD = 256;
+/** The heap of a key that is put in order. */
+const ORDERED_KEY_BYTES = 200;
 
 export class RangeCursor {
   /** Keys in the range at that revision. Known once `prepare` is done. */
@@ -71,6 +73,12 @@ export class RangeCursor {
    */
   get ordered(): { readonly keys: number; readonly valueBytes: number } {
     return this.walk?.kept ?? { keys: 0, valueBytes: 0 };
+  }
+
+  /** The memory of `ordered`. */
+  get orderedBytes(): number {
+    const { keys, valueBytes } = this.ordered;
+    return keys * ORDERED_KEY_BYTES + valueBytes;
   }
 
   /** Continues the walk that an order, a bound or an old revision needs, by at most `maxKeys` keys. True if it is done. */

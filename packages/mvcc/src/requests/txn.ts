@@ -3,7 +3,7 @@
  * transaction. Then the operations of the chosen branches are checked, so that a refused transaction changes nothing.
  * Then they run. All changes make one revision.
  */
-import type { KeyValue } from '../contracts/key-value.js';
+import { bytesOfResults, type KeyValue } from '../contracts/key-value.js';
 import { type Outcome, type Reason, type Refusal, refuse } from '../contracts/outcome.js';
 import type { Compare, RangeRequest, RequestOp, TxnRequest } from '../contracts/request.js';
 import { innerHeader, type ResponseOp, type TxnResponse } from '../contracts/response.js';
@@ -18,13 +18,14 @@ import {
   untilPause,
 } from '../state/long-change.js';
 import { holds, holdsAt, holdsInSteps } from './compare.js';
-import { Omissions } from './omissions.js';
+import type { Omissions } from './omissions.js';
 import {
   type Deleted,
   deleteKey,
   deleteKeys,
   lacksLease,
   lacksPrevious,
+  NOTHING_FOUND,
   type RangeFound,
   readKeys,
   runPut,
@@ -178,13 +179,16 @@ function* decideInSteps(request: TxnRequest, test: (compare: Compare) => Steps<b
 }
 
 /** Runs the transaction, and ends its revision. */
-export function txnAtOnce(state: KvState, decision: Decision): Outcome<TxnResponse> {
-  return endTxn(state, decision, atOnce(runOps(state, decision, new Pace(state.now), new Omissions(false))));
+export function txnAtOnce(state: KvState, decision: Decision, omissions: Omissions): Outcome<TxnResponse> {
+  return omissions.mark(endTxn(state, decision, atOnce(runOps(state, decision, new Pace(state.now), omissions))));
 }
 
 /** Like `txnAtOnce`. If it meets a damaged record or runs out of time, it returns the remaining steps. */
-export function txnUntilPause(state: KvState, decision: Decision): Outcome<TxnResponse> | Steps<Outcome<TxnResponse>> {
-  const omissions = new Omissions(state.omitDamagedValues);
+export function txnUntilPause(
+  state: KvState,
+  decision: Decision,
+  omissions: Omissions,
+): Outcome<TxnResponse> | Steps<Outcome<TxnResponse>> {
   const ops = runOps(state, decision, new Pace(state.now), omissions);
   const step = untilPause(ops, state.now);
   return step.done === true
@@ -205,21 +209,22 @@ function* restOfTxn(
 export function* compareInSteps(
   state: KvState,
   request: TxnRequest,
+  omissions: Omissions,
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
   const pace = new Pace(state.now);
   const decision = yield* decideInSteps(request, (compare) => retrying(() => holdsInSteps(state, compare, pace)));
   const reason = refusalOfDecision(state, decision);
-  return reason === null ? yield* txnInSteps(state, decision, beforeEnd) : refuse(reason);
+  return reason === null ? yield* txnInSteps(state, decision, omissions, beforeEnd) : refuse(reason);
 }
 
 /** Like `txnAtOnce`, in steps. Those of `beforeEnd` come before the revision ends. */
 export function* txnInSteps(
   state: KvState,
   decision: Decision,
+  omissions: Omissions,
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
-  const omissions = new Omissions(state.omitDamagedValues);
   const responses = yield* runOps(state, decision, new Pace(state.now), omissions);
   yield* beforeEnd();
   return omissions.mark(endTxn(state, decision, responses));
@@ -261,14 +266,15 @@ function* runOps(state: KvState, decision: Decision, pace: Pace, omissions: Omis
 }
 
 function* readRange(state: KvState, request: RangeRequest, pace: Pace, omissions: Omissions): Steps<RangeFound> {
+  if (!omissions.admits(0)) return NOTHING_FOUND;
   try {
+    if (request.rangeEnd.length > 0) return yield* readKeys(state, request, pace, omissions);
     // The cast is sound: `refusalOfDecision` has checked the revision.
-    return request.rangeEnd.length === 0
-      ? (runRange(state, request) as RangeFound)
-      : yield* readKeys(state, request, pace);
+    const found = runRange(state, request) as RangeFound;
+    return omissions.admits(bytesOfResults(found.kvs)) ? found : NOTHING_FOUND;
   } catch (error) {
     omissions.add(error);
-    return { kvs: [], more: false, count: 0 };
+    return NOTHING_FOUND;
   }
 }
 

@@ -20,7 +20,7 @@ import {
   untilPause,
 } from '../state/long-change.js';
 import { hasLongComparisons, isLongDecision, keysInSpan } from './key-counts.js';
-import { Omissions } from './omissions.js';
+import { type Allowance, Omissions } from './omissions.js';
 import { deleteKey, deleteRangeInSteps, endDeletion, lacksLease, lacksPrevious, runPut } from './operations.js';
 import { checkAppliedTxn, checkDeleteRange, checkPut } from './request-check.js';
 import { compareInSteps, decideTxn, txnAtOnce, txnInSteps, txnUntilPause } from './txn.js';
@@ -40,53 +40,56 @@ export class Writes {
     private readonly hooks: LongChangeHooks,
   ) {}
 
-  put(request: PutRequest): Outcome<PutResponse> {
+  put(request: PutRequest, allowance?: Allowance): Outcome<PutResponse> {
     const { state } = this;
     assertNoLongChange(state);
     const reason = checkPut(request);
     if (reason !== null) return refuse(reason);
     if (lacksLease(state, request)) return refuse('lease-not-found');
     if (lacksPrevious(state, request)) return refuse('key-not-found');
-    const omissions = new Omissions(state.omitDamagedValues);
+    const omissions = new Omissions(state.omitDamagedValues, allowance);
     const prevKv = runPut(state, request, omissions);
     return omissions.mark({ ok: true, header: undefined, revision: state.endRevision(), prevKv });
   }
 
-  deleteRange(request: DeleteRangeRequest): Outcome<DeleteRangeResponse> {
+  deleteRange(request: DeleteRangeRequest, allowance?: Allowance): Outcome<DeleteRangeResponse> {
     const { state } = this;
     assertNoLongChange(state);
     const reason = checkDeleteRange(request);
     if (reason !== null) return refuse(reason);
-    if (request.rangeEnd.length > 0) return atOnce(deleteRangeInSteps(state, request));
-    const omissions = new Omissions(state.omitDamagedValues);
+    const omissions = new Omissions(state.omitDamagedValues, allowance);
+    if (request.rangeEnd.length > 0) return atOnce(deleteRangeInSteps(state, request, omissions));
     return omissions.mark(endDeletion(state, deleteKey(state, request, omissions)));
   }
 
-  startDeleteRange(request: DeleteRangeRequest): MaybeLong<Outcome<DeleteRangeResponse>> {
+  startDeleteRange(request: DeleteRangeRequest, allowance?: Allowance): MaybeLong<Outcome<DeleteRangeResponse>> {
     const { state, hooks } = this;
-    if (request.rangeEnd.length === 0 || checkDeleteRange(request) !== null) return this.deleteRange(request);
+    if (request.rangeEnd.length === 0 || checkDeleteRange(request) !== null)
+      return this.deleteRange(request, allowance);
+    const omissions = new Omissions(state.omitDamagedValues, allowance);
     if (keysInSpan(state, request) > LONG_KEYS)
-      return this.begin(deleteRangeInSteps(state, request, hooks.gatherEvents));
+      return this.begin(deleteRangeInSteps(state, request, omissions, hooks.gatherEvents));
     assertNoLongChange(state);
-    const steps = deleteRangeInSteps(state, request);
+    const steps = deleteRangeInSteps(state, request, omissions);
     const step = untilPause(steps, state.now);
     return step.done === true ? step.value : this.begin(steps);
   }
 
-  txn(request: TxnRequest): Outcome<TxnResponse> {
+  txn(request: TxnRequest, allowance?: Allowance): Outcome<TxnResponse> {
     const decision = decideTxn(this.state, request);
-    return 'ok' in decision ? decision : txnAtOnce(this.state, decision);
+    return 'ok' in decision ? decision : txnAtOnce(this.state, decision, new Omissions(false, allowance));
   }
 
-  startTxn(request: TxnRequest): MaybeLong<Outcome<TxnResponse>> {
+  startTxn(request: TxnRequest, allowance?: Allowance): MaybeLong<Outcome<TxnResponse>> {
     const { state, hooks } = this;
+    const omissions = new Omissions(state.omitDamagedValues, allowance);
     if (hasLongComparisons(state, request) && checkAppliedTxn(request) === null) {
-      return this.begin(compareInSteps(state, request, hooks.gatherEvents));
+      return this.begin(compareInSteps(state, request, omissions, hooks.gatherEvents));
     }
     const decision = decideTxn(state, request);
     if ('ok' in decision) return decision;
-    if (isLongDecision(state, decision)) return this.begin(txnInSteps(state, decision, hooks.gatherEvents));
-    const outcome = txnUntilPause(state, decision);
+    if (isLongDecision(state, decision)) return this.begin(txnInSteps(state, decision, omissions, hooks.gatherEvents));
+    const outcome = txnUntilPause(state, decision, omissions);
     return 'ok' in outcome ? outcome : this.begin(outcome);
   }
 

@@ -3,11 +3,12 @@
  * a single key, the index gives its versions directly. For ranges, history is read in order, once for all watchers that
  * need the same revisions. The watchers take turns, and every fourth turn of a range goes to the range that is furthest
  * behind: so all meet, and history is not read once for each. Gathering and sending take as many steps as the
- * clock demands.
+ * clock demands. If the events exceed the limit of memory, fewer revisions are read; a single one is passed on unread.
  */
 
 import type { Store, StoreRecord } from '@understudy/store';
 import { keyOf } from '../contracts/key-bytes.js';
+import { RESULT_BYTES } from '../contracts/key-value.js';
 import { type Damage, isDamagedRecord, MvccError } from '../contracts/mvcc-error.js';
 import { revisionRange } from '../records/record-key.js';
 import { faultOf, keyBytesOf, mainOf, subOf } from '../records/version-record.js';
@@ -126,7 +127,7 @@ export class CatchUp {
     const records = unflushed.reduce((sum, { begin, end }) => sum + end - begin, stored.length);
     const isLong = this.isLong(records);
     this.deps.hub.beginReading(first, last, isLong ? MAX_GATHERED / records : Number.POSITIVE_INFINITY);
-    this.delivery = this.deliver(first, last, this.gather(stored, unflushed), isLong);
+    this.delivery = this.deliver(first, last, this.gather(stored, unflushed, isLong), isLong);
     this.continueDelivery();
   }
 
@@ -134,22 +135,25 @@ export class CatchUp {
     if (this.delivery?.next().done) this.delivery = null;
   }
 
-  /** Each `yield` ends a step. Short history was counted when it was selected. */
-  private *deliver(first: number, last: number, sizes: Iterable<number>, isLong: boolean): Generator<void, void> {
+  /** Each `yield` ends a step. */
+  private *deliver(first: number, upTo: number, gathering: Iterable<number>, isLong: boolean): Generator<void, void> {
     const { hub, state } = this.deps;
     // Compaction must not remove the versions before they are read.
     const unpin = state.pins.pinRevision(first);
+    let last = upTo;
     if (isLong) yield;
-    for (const size of sizes) {
+    for (const main of gathering) {
       // All its watchers may have been cancelled.
       if (hub.reading.size === 0) break;
-      if (isLong) {
-        this.records++;
-        this.bytes += size;
+      if (hub.historyBytes > hub.maxGatheredBytes) {
+        hub.cutReading(main);
+        last = main - 1;
+        break;
       }
       if (this.slice.spend(READ_WORK + hub.behind.size) || (isLong && this.full)) yield;
     }
     unpin();
+    if (last < first) return yield* this.deliverLong(first);
     for (const watcher of hub.reading) {
       const work = READ_WORK + watcher.gathered.length;
       hub.advance(watcher, last);
@@ -158,20 +162,43 @@ export class CatchUp {
     hub.reading.clear();
   }
 
-  /** Gathers the events of one record after another, and yields its size. */
-  private *gather(stored: readonly Uint8Array[], unflushed: readonly UnflushedRevision[]): Generator<number, void> {
+  /** For a revision whose events alone exceed the limit. */
+  private *deliverLong(main: number): Generator<void, void> {
+    const { hub } = this.deps;
+    hub.beginReading(main, main, Number.POSITIVE_INFINITY);
+    for (const watcher of hub.reading) {
+      if (hub.endIfCompacted(watcher)) continue;
+      for (const _ of hub.advanceLong(watcher)) if (this.slice.spend()) yield;
+      if (this.slice.spend(READ_WORK)) yield;
+    }
+    hub.reading.clear();
+  }
+
+  /** Gathers the events of one record after another, and yields its revision. Short history was counted when it was selected. */
+  private *gather(
+    stored: readonly Uint8Array[],
+    unflushed: readonly UnflushedRevision[],
+    isLong: boolean,
+  ): Generator<number, void> {
     const { hub, state } = this.deps;
     for (const record of stored) {
       hub.gather(keyOf(keyBytesOf(record)), record, mainOf(record));
-      yield record.length;
+      if (isLong) this.count(record.length);
+      yield mainOf(record);
     }
     for (const { main, segment, begin, end } of unflushed) {
       for (let at = begin; at < end; at++) {
         // It may be flushed between two steps, so it is found through the index. The lists of a segment run in parallel.
         hub.gatherVersion(state.index.table.entry(segment.keyIds.at(at) as number), main, at - begin);
-        yield segment.sizes.at(at) as number;
+        if (isLong) this.count(segment.sizes.at(at) as number);
+        yield main;
       }
     }
+  }
+
+  private count(recordBytes: number): void {
+    this.records++;
+    this.bytes += recordBytes;
   }
 
   private get full(): boolean {
@@ -193,11 +220,11 @@ export class CatchUp {
         }
         previous = main;
         if (entry.liveAt(position) ? watcher.request.noPut : watcher.request.noDelete) continue;
-        this.records++;
-        this.bytes += entry.sizeAt(position);
         this.slice.spend(READ_WORK);
         try {
-          hub.gatherFor(watcher, new Change(state, watcher.from, state.reader.copy(entry, position)));
+          const change = new Change(state, watcher.from, state.reader.copy(entry, position));
+          hub.gatherFor(watcher, change);
+          this.count(change.bytes);
         } catch (error) {
           hub.stall(watcher, error);
         }
@@ -262,6 +289,13 @@ export class CatchUp {
       const ended = records.length === 0;
       // The newest revision may be incomplete: only the first record of the next one shows its end.
       const last = ended || newest === undefined ? flushed : mainOf(newest) - 1;
+      if (last < first && bytes + found.length * RESULT_BYTES > this.deps.hub.maxGatheredBytes) {
+        close();
+        this.reading = false;
+        this.delivery = this.deliverLong(first);
+        this.deps.onReady();
+        return;
+      }
       if (!ended && (last < first || (found.length < this.maxRecords && bytes < this.maxBytes))) {
         read();
         return;

@@ -1,10 +1,13 @@
 /** Makes the watch event of a stored change, with or without the previous version. Each form is made at most once. */
 import { type Event, EventType, type KeyValue } from '../contracts/key-value.js';
+import type { KeyEntry } from '../key-index/key-entry.js';
 import { createRevisionOf, isTombstone, keyValueOf, mainOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
 
 export class Change {
   readonly deletion: boolean;
+  /** The size of the record, and of the previous value if that was read. */
+  bytes: number;
   private plain: Event | null = null;
   private withPrevKv: Event | null = null;
 
@@ -15,6 +18,7 @@ export class Change {
     private readonly record: Uint8Array,
   ) {
     this.deletion = isTombstone(record);
+    this.bytes = record.length;
   }
 
   /** Whether the key may have had a version before this change that is compacted. */
@@ -45,9 +49,14 @@ export class Change {
   private before(): KeyValue | undefined {
     if (this.creates || this.lacksPrevKv) return undefined;
     const entry = this.state.index.get(this.key);
-    if (entry === undefined) return undefined;
-    const position = entry.positionAt(mainOf(this.record) - 1);
-    if (position < 0 || !entry.liveAt(position)) return undefined;
-    return keyValueOf(this.state.reader.copy(entry, position), false);
+    const previous = entry && previousVersion(this.state, entry, mainOf(this.record));
+    if (previous !== undefined) this.bytes += previous.key.length + previous.value.length;
+    return previous;
   }
+}
+
+/** The version of a key before `revision`, if the key existed then. */
+export function previousVersion(state: KvState, entry: KeyEntry, revision: number): KeyValue | undefined {
+  const position = entry.positionAt(revision - 1);
+  return position >= 0 && entry.liveAt(position) ? keyValueOf(state.reader.copy(entry, position), false) : undefined;
 }

@@ -4,12 +4,12 @@
  * would join the synced ones while the events of a long change are gathered waits, and reads them from history. Each watcher
  * gets every matching revision from its first one on, once, in order and never split, or an error if it is compacted.
  *
- * Applying never waits long for watchers. If gathering runs out of time, the watchers of the remaining changes fall behind.
- * If sending does, the next `notify` goes on.
+ * Applying never waits long for watchers. If gathering runs out of time or memory, the watchers of the remaining changes
+ * fall behind. If sending runs out of time, the next `notify` goes on.
  */
 
 import { endOf, keyOf } from '../contracts/key-bytes.js';
-import type { Event } from '../contracts/key-value.js';
+import { type Event, RESULT_BYTES } from '../contracts/key-value.js';
 import { isDamagedRecord } from '../contracts/mvcc-error.js';
 import type { Outcome } from '../contracts/outcome.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
@@ -18,6 +18,7 @@ import { STEP_READS, type Steps } from '../state/long-change.js';
 import { READ_WORK, TimeSlice } from '../state/time-slice.js';
 import type { Segment } from '../state/unflushed-log.js';
 import { Change } from './change.js';
+import { LongRevision } from './long-revision.js';
 import { shapesOf } from './shapes.js';
 import { type Watch, Watcher, type WatchRequest, type WatchSink } from './watcher.js';
 import { WatcherGroup } from './watcher-group.js';
@@ -27,7 +28,7 @@ const NOTIFY_MS = 10;
 /** Limits the heap that the watchers of a large revision use together. */
 export const MAX_GATHERED = 1_000_000;
 
-interface LongRevision {
+interface LongGathering {
   readonly main: number;
   /** Watchers with events of it. */
   readonly touched: Watcher[];
@@ -54,7 +55,11 @@ export class WatchHub {
   private readonly slice: TimeSlice;
   private readonly matched: Watcher[] = [];
   /** The revision that a long change will make, if its events are being gathered or are gathered. */
-  private long: LongRevision | null = null;
+  private long: LongGathering | null = null;
+  /** The memory of all events that were ever gathered for synced watchers. */
+  private newBytes = 0;
+  /** The memory of the events that were gathered since `beginReading`. */
+  historyBytes = 0;
 
   constructor(
     private readonly state: KvState,
@@ -62,6 +67,8 @@ export class WatchHub {
     private readonly onWork: () => void,
     /** The host repairs damaged records. Otherwise their errors are thrown. */
     private readonly awaitsRepairs = false,
+    /** See the option. */
+    readonly maxGatheredBytes = Number.POSITIVE_INFINITY,
   ) {
     this.shapes = shapesOf(state);
     this.notified = state.revision;
@@ -144,7 +151,7 @@ export class WatchHub {
     let at = segment.startOf(main);
     // It may have changed nothing. Then the next change makes this revision.
     if (at === segment.length) return;
-    const long: LongRevision = { main, touched: [], copies: 0 };
+    const long: LongGathering = { main, touched: [], copies: 0 };
     this.long = long;
     while (at < segment.length) {
       yield;
@@ -156,7 +163,7 @@ export class WatchHub {
   }
 
   /** Between two steps, `touched` must be empty. */
-  private setAside(long: LongRevision): void {
+  private setAside(long: LongGathering): void {
     for (const watcher of this.touched) long.touched.push(watcher);
     this.touched = [];
   }
@@ -179,12 +186,21 @@ export class WatchHub {
     this.synced.collect(key, matched);
     if (matched.length === 0) return;
     if (long !== null) long.copies += matched.length - 1;
-    if (this.slice.spend(READ_WORK + matched.length) || (long !== null && long.copies > MAX_GATHERED)) {
+    if (this.slice.spend(READ_WORK + matched.length) || this.isFull) {
       for (const watcher of matched.splice(0)) if (watcher.minRevision <= main) this.rewind(watcher, main);
       return;
     }
     // The cast is sound: the key was read from this record.
-    this.gatherForMatched(new Change(this.state, key, Buffer.from(segment.view(position) as Uint8Array)), main);
+    const change = new Change(this.state, key, Buffer.from(segment.view(position) as Uint8Array));
+    this.newBytes += this.gatherForMatched(change, main);
+  }
+
+  /** Whether the events that synced watchers hold have reached a limit. The first in the queue has the oldest. */
+  private get isFull(): boolean {
+    const { long } = this;
+    if (long !== null && long.copies > MAX_GATHERED) return true;
+    const oldest = long?.touched[0] ?? this.touched[0];
+    return oldest !== undefined && this.newBytes - oldest.gatheredSince > this.maxGatheredBytes;
   }
 
   /** A synced watcher reads from history what was gathered for it, and everything from revision `first` on. */
@@ -197,7 +213,7 @@ export class WatchHub {
   /** Gathers a change for the watchers that are `reading`. Events contain views of `record`: it must not be overwritten. */
   gather(key: string, record: Uint8Array, main: number): void {
     this.matchReading(key);
-    if (this.matched.length > 0) this.gatherForMatched(new Change(this.state, key, record), main);
+    if (this.matched.length > 0) this.historyBytes += this.gatherForMatched(new Change(this.state, key, record), main);
   }
 
   /** Like `gather`. The record is read only if a watcher matches: it may be flushed by now. */
@@ -208,7 +224,10 @@ export class WatchHub {
     let position = entry.countBefore(main);
     while (entry.subAt(position) < sub) position++;
     try {
-      this.gatherForMatched(new Change(this.state, key, this.state.reader.copy(entry, position)), main);
+      this.historyBytes += this.gatherForMatched(
+        new Change(this.state, key, this.state.reader.copy(entry, position)),
+        main,
+      );
     } catch (error) {
       for (const watcher of this.matched.splice(0)) this.stall(watcher, error);
     }
@@ -223,11 +242,13 @@ export class WatchHub {
     matched.length = kept;
   }
 
-  private gatherForMatched(change: Change, main: number): void {
+  /** Returns the memory that the event takes. All watchers share it. */
+  private gatherForMatched(change: Change, main: number): number {
     for (const watcher of this.matched) {
       if (watcher.minRevision <= main) this.gatherFor(watcher, change);
     }
     this.matched.length = 0;
+    return RESULT_BYTES + change.bytes;
   }
 
   gatherFor(watcher: Watcher, change: Change): void {
@@ -245,11 +266,11 @@ export class WatchHub {
       this.stall(watcher, error);
       return;
     }
-    if (gathered.length === 0 && watcher.status === 'synced') this.touched.push(watcher);
-    const beyond = gathered.push(event) - 1 - (request.maxEvents ?? gathered.length);
-    if (beyond >= 0 && gathered[beyond]?.kv.modRevision === event.kv.modRevision) {
-      this.endUpTo(watcher, event.kv.modRevision);
+    if (gathered.length === 0 && watcher.status === 'synced') {
+      watcher.gatheredSince = this.newBytes;
+      this.touched.push(watcher);
     }
+    gathered.push(event);
   }
 
   /** The watcher reads history from its `minRevision` on after `retryStalled`. Throws an error that no repair can fix. */
@@ -281,6 +302,7 @@ export class WatchHub {
 
   /** Selects at most `max` watchers that get the history from revision `first` to `last`. */
   beginReading(first: number, last: number, max: number): void {
+    this.historyBytes = 0;
     for (let watcher = this.behind.first; watcher !== null && this.reading.size < max; watcher = watcher.next) {
       if (watcher.minRevision >= first && watcher.minRevision <= last) this.reading.add(watcher);
     }
@@ -290,6 +312,55 @@ export class WatchHub {
   advance(watcher: Watcher, last: number): void {
     if (watcher.gathered.length > 0) this.offer(watcher, last);
     else watcher.minRevision = last + 1;
+    this.moveOn(watcher);
+  }
+
+  /** The watchers that are `reading` forget their events from revision `main` on. Those that begin later stop reading. */
+  cutReading(main: number): void {
+    for (const watcher of this.reading) {
+      const { gathered } = watcher;
+      gathered.length = gathered.findLastIndex(({ kv }) => kv.modRevision < main) + 1;
+      if (watcher.minRevision >= main) this.reading.delete(watcher);
+    }
+  }
+
+  /** Passes the next revision of a watcher that is behind to its sink, unread. */
+  *advanceLong(watcher: Watcher): Generator<void, void> {
+    const { from, to, request, sink, minRevision: main } = watcher;
+    if (request.prevKv && request.requiresPrevKv === true && main <= this.state.compacted) {
+      this.endUpTo(watcher, this.state.compacted);
+      return;
+    }
+    const revision = new LongRevision(this.state, main, { from, to: to ?? `${from}\0`, request }, this.onWork);
+    if (sink.long === undefined || to === null) {
+      yield* this.gatherWhole(watcher, revision);
+      if (this.reading.has(watcher)) this.advance(watcher, main);
+    } else if (sink.long(revision)) {
+      watcher.minRevision = main + 1;
+      this.moveOn(watcher);
+    } else {
+      revision.release();
+      if (watcher.active) this.block(watcher);
+    }
+  }
+
+  private *gatherWhole(watcher: Watcher, revision: LongRevision): Generator<void, void> {
+    try {
+      while (!revision.prepare()) yield;
+      while (this.reading.has(watcher)) {
+        const events = revision.next(STEP_READS, this.maxGatheredBytes);
+        if (events === null) return;
+        for (const event of events) watcher.gathered.push(event);
+        yield;
+      }
+    } catch (error) {
+      this.stall(watcher, error);
+    } finally {
+      revision.release();
+    }
+  }
+
+  private moveOn(watcher: Watcher): void {
     if (watcher.status !== 'behind') return;
     if (watcher.minRevision > this.notified) this.place(watcher);
     else this.behind.moveToEnd(watcher);
@@ -372,6 +443,10 @@ export class WatchHub {
     if (!watcher.active) return;
     // The refused events are read again from history. There were none before the first of them.
     if (watcher.status === 'synced') watcher.minRevision = (events[0] as Event).kv.modRevision;
+    this.block(watcher);
+  }
+
+  private block(watcher: Watcher): void {
     this.leave(watcher);
     watcher.status = 'blocked';
     this.blocked.add(watcher);

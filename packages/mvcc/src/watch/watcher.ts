@@ -1,5 +1,6 @@
 /** The types of a watch: its request, its batches of events, and the flow control for slow receivers. */
 import type { Event } from '../contracts/key-value.js';
+import type { LongRevision } from './long-revision.js';
 import type { WatchHub } from './watch-hub.js';
 import type { WatcherGroup } from './watcher-group.js';
 
@@ -13,8 +14,6 @@ export interface WatchRequest {
   readonly prevKv: boolean;
   /** With `prevKv`: if the previous version of an event is compacted, the watch ends. Default: the event comes without it. */
   readonly requiresPrevKv?: boolean | undefined;
-  /** The watch ends at a revision with more events for it, which would all be in the heap at once. Default: no limit. */
-  readonly maxEvents?: number | undefined;
   /** Without puts. */
   readonly noPut: boolean;
   /** Without deletions. */
@@ -36,7 +35,12 @@ export interface WatchSink {
    */
   events(batch: WatchBatch): boolean;
   /**
-   * The watch has ended, since the history that it needs is compacted, or by `requiresPrevKv` or `maxEvents`. The same
+   * Takes the place of a batch for a revision that exceeds the option `maxGatheredBytes`. Return false to refuse it, like a
+   * batch. Otherwise release it in the end. A sink without this method gets such a revision whole.
+   */
+  long?(revision: LongRevision): boolean;
+  /**
+   * The watch has ended, since the history that it needs is compacted, or by `requiresPrevKv`. The same
    * watch can begin again at `compactRevision`. This cannot be refused.
    */
   compacted(compactRevision: number): void;
@@ -66,6 +70,8 @@ export class Watcher implements Watch {
   status: WatcherStatus = 'synced';
   /** Events for the next batch. */
   gathered: Event[] = [];
+  /** While it is synced and has gathered events: how many bytes the hub had gathered before the first. */
+  gatheredSince = 0;
   /** For `WatcherGroup`: its neighbours there, and its position among the watchers of the same single key. */
   group: WatcherGroup | null = null;
   previous: Watcher | null = null;

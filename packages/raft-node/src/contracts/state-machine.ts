@@ -16,6 +16,8 @@ export interface Command<Local> {
    * undefined.
    */
   readonly local: Local | undefined;
+  /** False if nobody gets the result: on other members, at a replay, and after the proposal has timed out. */
+  readonly isAwaited?: boolean;
 }
 
 /**

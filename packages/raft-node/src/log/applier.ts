@@ -205,6 +205,7 @@ export class Applier<Result, Local> {
         term: entry.term,
         data: this.options.applyKeepsData ? proposalData(entry.data) : proposalView(entry.data),
         local: proposal === null ? undefined : proposal.local,
+        isAwaited: proposal !== null,
       });
       if (begun instanceof LongApply) {
         this.#long = begun as LongApply<Result>;

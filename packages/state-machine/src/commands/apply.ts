@@ -1,10 +1,11 @@
 /**
  * Applies one entry of the log: decodes it, checks permissions and alarms as of this entry, applies the command and
- * counts it. The result depends on nothing but the state and the entry, so that it is the same on every member.
+ * counts it. The new state depends only on the old one and the entry, so that it is the same on every member. Keys and
+ * values are read for the result only where somebody waits for it.
  */
-import { LongChange } from '@understudy/mvcc';
+import { LongChange, NO_RESPONSE } from '@understudy/mvcc';
 import type { Command as LoggedCommand } from '@understudy/raft-node';
-import type { AppliedState, Command, Observers, Refusal } from './command.js';
+import { type AppliedState, type Command, LimitedRequest, type Observers, type Refusal } from './command.js';
 import { decodeEntry } from './entry.js';
 import { refuseDuringMigration } from './migration.js';
 import { refuse } from './refusal.js';
@@ -21,12 +22,14 @@ export function applyCommand(
 ): ApplyResult | LongChange<ApplyResult> {
   const beganMs = performance.now();
   const { command, caller, request: bytes } = decodeEntry(entry.data);
-  const request = entry.local ?? command.codec.decode(bytes);
+  const limited = entry.local instanceof LimitedRequest ? entry.local : undefined;
+  const request = limited?.request ?? entry.local ?? command.codec.decode(bytes);
+  const allowance = entry.isAwaited === false ? NO_RESPONSE : limited?.allowance;
   const reason =
     refuse(command, request, state.mvcc, caller) ??
     refuseDuringMigration(command, state) ??
     refuseBeforeRaise(command, state);
-  const result = reason === null ? command.apply(request, state, entry) : { ok: false as const, reason };
+  const result = reason === null ? command.apply(request, state, entry, allowance) : { ok: false as const, reason };
   if (result instanceof LongChange) {
     return result.whenDone((done) => observeApplied(command, request, done, observers, beganMs)) as never;
   }

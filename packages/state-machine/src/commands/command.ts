@@ -2,7 +2,7 @@
  * The type of a replicated command: its encoding, who may propose it, how much space it needs, and how it is applied.
  * `table.ts` lists all commands.
  */
-import type { AuthReason, LongChange, Mvcc } from '@understudy/mvcc';
+import type { Allowance, AuthReason, LongChange, Mvcc } from '@understudy/mvcc';
 import type { MethodPermission } from '@understudy/protocol';
 import type { TokenGrant } from '../records/token-grant.js';
 import type { Tables } from '../tables/tables.js';
@@ -23,13 +23,29 @@ export interface Command<Request extends object = object, Result extends object 
   readonly needsSpace: number | 'exempt' | ((request: Request) => number);
   /** The member that proposes the command keeps the request and applies it without decoding it again. */
   readonly reusesRequest?: boolean;
-  /** Depends on nothing but its arguments, so that every member gets the same result. Long changes are made in steps. */
-  apply(request: Request, state: AppliedState, entry: EntryPosition): Result | LongChange<Result>;
+  /**
+   * Every member must reach the same state, so that depends only on the first three arguments. `allowance` limits what is
+   * read for the result. Long changes are made in steps.
+   */
+  apply(
+    request: Request,
+    state: AppliedState,
+    entry: EntryPosition,
+    allowance?: Allowance,
+  ): Result | LongChange<Result>;
   /**
    * Called when the command is applied or refused, to count it and to notify listeners. Must not change replicated
    * state.
    */
   observe?(result: Result | Refusal, observers: Observers, request: Request): void;
+}
+
+/** The `local` of a proposal whose result may take only so much memory. */
+export class LimitedRequest {
+  constructor(
+    readonly request: object,
+    readonly allowance: Allowance,
+  ) {}
 }
 
 type Row<Request extends object, Result extends object> = Command<Request, Result> & { readonly since: number };

@@ -21,7 +21,7 @@ export const put = command({
   permission: methods.put.permission,
   needsSpace: bytesOfPut,
   reusesRequest: true,
-  apply: (request, { mvcc }) => mvcc.put(request),
+  apply: (request, { mvcc }, _entry, allowance) => mvcc.put(request, allowance),
   // Including refused ones, as in etcd.
   observe: (_result, { counts }) => {
     counts.puts += 1;
@@ -36,7 +36,7 @@ export const deleteRange = command({
   // Deleting must be possible when there is no space.
   needsSpace: 0,
   reusesRequest: true,
-  apply: (request, { mvcc }) => mvcc.startDeleteRange(request),
+  apply: (request, { mvcc }, _entry, allowance) => mvcc.startDeleteRange(request, allowance),
   observe: (_result, { counts }) => {
     counts.deletes += 1;
   },
@@ -49,7 +49,7 @@ export const txn = command({
   permission: methods.txn.permission,
   needsSpace: bytesOfTxn,
   reusesRequest: true,
-  apply: (request, { mvcc }) => mvcc.startTxn(request),
+  apply: (request, { mvcc }, _entry, allowance) => mvcc.startTxn(request, allowance),
   observe: (result, { counts }) => {
     if (result.ok) counts.addTxn(result);
   },

@@ -29,6 +29,7 @@ import type { Logger } from '../../telemetry/logger.js';
 import { PeerTimings } from '../../telemetry/peer-timings.js';
 import { versionReport } from '../../version.js';
 import { clusterVersion } from '../api-version.js';
+import { maxGatheredBytes } from '../memory-budget.js';
 import { forceByFlag } from './force-by-flag.js';
 import { logBounds } from './log-bounds.js';
 import { checkRestoredAlone } from './restored-alone.js';
@@ -186,6 +187,7 @@ function stateLimits(
   return {
     selfRepair: { scrubIntervalMs },
     omitDamagedValues: true,
+    maxGatheredBytes: memoryLimit && maxGatheredBytes(memoryLimit),
     indexedRecords: INDEXED_RECORDS,
     now: () => performance.now(),
     maxCacheBytes: Math.min(MAX_CACHE_BYTES, Math.floor((memoryLimit?.totalBytes ?? 0) * CACHE_SHARE)),

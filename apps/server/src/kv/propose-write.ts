@@ -1,0 +1,46 @@
+/**
+ * Proposes a write whose answer has keys and values. Their memory is counted and set aside first, so a write that is
+ * refused for it has changed nothing. If the keys grow before the write is applied, only its answer can be lost.
+ */
+import type { WriteSize } from '@understudy/mvcc';
+import { RpcError, type RpcStatus, StatusCode, type TxnRequest } from '@understudy/protocol';
+import { runTask } from '@understudy/protocol/internal';
+import type { Call } from '@understudy/rpc-server';
+import { type Command, LimitedRequest, type Refusal } from '@understudy/state-machine';
+import { AnswerMemory } from '../member/answer-memory.js';
+import type { Member } from '../member/member.js';
+
+/** The outcome counts as unknown, so that no client takes the write for refused. */
+const OUTGROWN_ANSWER: RpcStatus = {
+  code: StatusCode.UNAVAILABLE,
+  text: 'understudy: the request was applied, but its keys have grown meanwhile, and its answer does not fit into memory',
+  retryable: true,
+  outcome: 'unknown',
+};
+
+export interface Write<Request extends object, Result extends object> {
+  readonly command: Command<Request, Result>;
+  readonly request: Request;
+  /** The request in protobuf, if that is at hand. */
+  readonly raw: Uint8Array | null;
+  /** The same request as a transaction. */
+  readonly asTxn: TxnRequest;
+}
+
+export async function proposeWrite<Request extends object, Result extends object>(
+  member: Member,
+  { command, request, raw, asTxn }: Write<Request, Result>,
+  call: Call,
+): Promise<Result | Refusal> {
+  const memory = new AnswerMemory(member.memory, call);
+  const counting = member.state.mvcc.measureWrite(asTxn, memory.maxBytes);
+  const first = counting.next();
+  const size: WriteSize = first.done === true ? first.value : await runTask(call, counting);
+  member.memory.demandOfVoters(size);
+  const waiting = memory.reserve(size.responseBytes);
+  if (waiting !== undefined) await waiting;
+  const result = await member.propose(command, request, call, raw, new LimitedRequest(request, memory));
+  if (memory.wantedBytes > 0) throw RpcError.from(OUTGROWN_ANSWER);
+  memory.trim();
+  return result;
+}
