@@ -47,12 +47,12 @@ export class TestMember implements BackupSource {
     private readonly ids: Owner,
   ) {}
 
-  static async open(ids: Partial<Owner> = {}): Promise<TestMember> {
+  static async open(ids: Partial<Owner> = {}, maxGatheredBytes?: number): Promise<TestMember> {
     const store = await openLevelStore(await scratch());
     let mvcc: Mvcc | undefined;
     const onWork = (): void => void setImmediate(() => mvcc?.step() && onWork());
     mvcc = await new Promise<Mvcc>((resolve, reject) => {
-      Mvcc.open({ store, prefix: 1, expectedSum: null, onWork }, {}, (error, outcome) =>
+      Mvcc.open({ store, prefix: 1, expectedSum: null, onWork }, { maxGatheredBytes }, (error, outcome) =>
         outcome?.ok ? resolve(outcome.mvcc) : reject(error),
       );
     });

@@ -2,12 +2,12 @@
  * The changes that are not backed up yet, as records in memory, with the times at which they were applied. A compaction
  * cannot take them away. It is a cache with a limit: what it lacks is read from the history. It never delays a write.
  */
-import type { Event, Mvcc, Watch } from '@understudy/mvcc';
+import type { Event, LongRevision, Mvcc, Watch } from '@understudy/mvcc';
 import type { Point } from '../format/names.js';
 import type { Caveats } from '../format/notes.js';
 import { RecordWriter } from '../format/records.js';
 import type { BackupSource } from './backup-source.js';
-import { watchAfter, writeEvents } from './history.js';
+import { readLong, watchAfter, writeEvents } from './history.js';
 import { hasVersion, readSettings, type Settings } from './settings.js';
 
 /** Records up to the point at which it was closed. */
@@ -53,6 +53,8 @@ export class RecentChanges {
   #live: Mvcc | null = null;
   #clockOffsetMs = Date.now() - performance.now();
   #settingsNotBeforeMs = 0;
+  /** The watch's last revision is still being read. */
+  #isReading = false;
   #isClosed = false;
 
   constructor(source: BackupSource, maxBytes: number) {
@@ -105,10 +107,12 @@ export class RecentChanges {
     this.#revision = mvcc.revision;
     this.#live = mvcc;
     this.#isUnordered = false;
+    this.#isReading = false;
     if (!hasVersion(this.#source, this.#settings)) this.#settings = readSettings(this.#source);
     this.#after = { revision: mvcc.revision, timeMs: Date.now(), settings: this.#settings };
     this.#watch = watchAfter(mvcc, mvcc.revision, {
-      events: ({ events }) => this.#record(events),
+      events: ({ events }) => !this.#isReading && this.#record(events),
+      long: (revision) => !this.#isReading && this.#recordLong(revision),
       compacted: () => this.#giveUp(),
     });
   }
@@ -123,13 +127,31 @@ export class RecentChanges {
     const isCaughtUp = events.at(-1)?.kv.modRevision === mvcc.revision;
     if (!isCaughtUp) this.#live = null;
     if (this.#live === mvcc) this.#noteSettings(false);
-    this.#isUnordered = !hasVersion(this.#source, this.#settings);
-    this.#stamp(this.#isUnordered ? { unordered: true } : undefined);
+    this.#stampChanges();
     if (isCaughtUp) this.#live = mvcc;
     const revision = writeEvents(this.#writer, mvcc, this.#revision, events);
     if (revision === null) this.#giveUp();
     else this.#revision = revision;
     if (this.#writer.bytes >= PIECE_BYTES) this.#closePiece();
+    return true;
+  }
+
+  /** It is added when it is whole, so that no `cut` gets a part of it. */
+  #recordLong(long: LongRevision): boolean {
+    const watch = this.#watch as Watch;
+    this.#isReading = true;
+    const add = (chunks: readonly Buffer[]): void => {
+      if (!watch.active) return;
+      this.#live = null;
+      this.#stampChanges();
+      for (const chunk of chunks) this.#writer.append(chunk);
+      this.#revision = long.revision;
+      this.#closePiece();
+      this.#isReading = false;
+      watch.resume();
+    };
+    // Whatever has failed, the backup meets it again in the history, and reports it.
+    Array.fromAsync(readLong(this.#source, this.#revision, long)).then(add, () => watch.cancel());
     return true;
   }
 
@@ -146,6 +168,11 @@ export class RecentChanges {
     this.#writer.append(this.#settings.records);
     if (this.#settings.records.length < SMALL_SETTINGS_BYTES) return;
     this.#settingsNotBeforeMs = beganMs + (performance.now() - beganMs) / SETTINGS_SHARE;
+  }
+
+  #stampChanges(): void {
+    this.#isUnordered = !hasVersion(this.#source, this.#settings);
+    this.#stamp(this.#isUnordered ? { unordered: true } : undefined);
   }
 
   #stamp(given: Caveats | undefined): void {
