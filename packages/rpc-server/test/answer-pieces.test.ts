@@ -1,5 +1,6 @@
 import { createServer, get, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { PassThrough } from 'node:stream';
 import {
   DeleteRangeResponse,
   KeyValue,
@@ -13,6 +14,9 @@ import { describe, expect, it } from 'vitest';
 import { AnswerPieces, lengthIfShort } from '../src/calls/answer-pieces.js';
 import { StreamedList } from '../src/calls/streamed-list.js';
 import { answerInPieces, writePieces } from '../src/http/http-answer.js';
+import { accountOf } from '../src/http/response-memory.js';
+import { CallAccount } from '../src/memory/call-account.js';
+import { memoryOf } from '../src/memory/client-memory.js';
 
 const header = { clusterId: 7, memberId: 8, revision: 9, raftTerm: 2 };
 const keyValues = (count: number, bytes: number): KeyValue[] =>
@@ -154,7 +158,12 @@ describe('a long answer', () => {
     setImmediate(() => {
       hasYielded = true;
     });
-    await writePieces({ write: () => true } as unknown as ServerResponse, pieces(), {});
+    await writePieces(
+      { write: () => true } as unknown as ServerResponse,
+      pieces(),
+      {},
+      new CallAccount(memoryOf(new PassThrough())),
+    );
     expect(made).toBeLessThan(most);
   });
 
@@ -164,8 +173,8 @@ describe('a long answer', () => {
     function* pieces(): Generator<string> {
       for (; made < many; made++) yield 'x'.repeat(100_000);
     }
-    const server = createServer((_request, response) => {
-      void answerInPieces(response, 200, 'text/plain', pieces(), {});
+    const server = createServer((request, response) => {
+      void answerInPieces(response, 200, 'text/plain', pieces(), {}, accountOf(request, response));
     }).listen(0, '127.0.0.1');
     try {
       const { port } = await new Promise<AddressInfo>((resolve) =>

@@ -149,15 +149,13 @@ describe.each(WAYS)('a %s port', (way) => {
     expect((await sender.sentBytes()) - client.dataBytes).toBeLessThan(10 * 140 * KIB);
   });
 
-  it('refuses new calls while 64 MiB of answers are unread', { tags: ['slow'] }, async () => {
+  it('refuses new calls while a connection has its share of unread answers', async () => {
     const sender = eagerSender();
-    const client = new FrameClient((await openWay(way, { ...store, ...sender })).url, 0);
-    // In steps, so that little waits at the member behind a forwarding port.
-    for (const streams of [550, 1100]) {
-      client.open(watch, 550);
-      await client.until(() => client.blocks === streams);
-      await sender.sentBytes();
-    }
+    const port = await openWay(way, { ...store, ...sender }, { memory: { bytes: 16 * MIB } });
+    const client = new FrameClient(port.url, 0);
+    client.open(watch, 170);
+    await client.until(() => client.blocks === 170);
+    await sender.sentBytes();
     const received = once(client.socket, 'data');
     client.open(put, 1, (id) => [emptyMessage(id)]);
     expect(String((await received)[0])).toContain('too many requests');

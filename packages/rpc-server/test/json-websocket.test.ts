@@ -13,6 +13,7 @@ import { afterEach, beforeEach, expect, it, type MockInstance, vi } from 'vitest
 import { WebSocket, WebSocketServer } from 'ws';
 import type { RpcTarget, StreamSink } from '../src/calls/service-table.js';
 import { serveJsonSocket } from '../src/http/json-websocket.js';
+import { WebSocketIntake } from '../src/http/websocket-intake.js';
 
 const watch = findMethodByHttpPath('/v3/watch') as MethodDescriptor;
 const EVENTS = 100_000;
@@ -42,7 +43,7 @@ beforeEach(async () => {
   server.on('upgrade', (request, socket, head) => {
     sockets.handleUpgrade(request, socket, head, (accepted) => {
       sent = vi.spyOn(accepted, 'send');
-      serveJsonSocket(target, watch, request, accepted);
+      serveJsonSocket(target, watch, request, accepted, new WebSocketIntake(accepted, socket, 1024));
     });
   });
   await once(server, 'listening');

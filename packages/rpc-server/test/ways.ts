@@ -2,6 +2,8 @@
 import { expect, onTestFinished } from 'vitest';
 import {
   type ClientBackend,
+  ClientMemory,
+  type ClientMemoryOptions,
   ClientPort,
   forwardingBackend,
   type GrpcServerOptions,
@@ -35,10 +37,11 @@ export interface TestPort {
   readonly url: string;
   /** The fields of each warning in its log. */
   readonly warnings: readonly object[];
+  readonly memory: ClientMemory;
   close(): Promise<void>;
 }
 
-type Options = Partial<GrpcServerOptions>;
+type Options = Partial<GrpcServerOptions> & { readonly memory?: ClientMemoryOptions };
 
 /** `options` apply only to the port that the client dials. All ports close when the test ends. */
 export async function openWay(
@@ -56,21 +59,26 @@ export function servingPort(
   deps: Partial<RpcBackendDeps> = {},
 ): Promise<TestPort> {
   const fixed = { target: target as RpcTarget, guard, probes, member: { id: 1, clusterId: 2 }, ...deps };
-  return open((logger) => rpcBackend({ ...fixed, logger }, { ...PORT_OPTIONS, ...options }));
+  return open((logger) => rpcBackend({ ...fixed, logger }, { ...PORT_OPTIONS, ...options }), options);
 }
 
 /** The test may change `urls` later. */
 export function forwardingPort(urls: readonly string[], options: Options = {}): Promise<TestPort> {
   const fixed = { guard, targets: () => urls.map((url) => new URL(url)), verify: async () => true };
-  return open((logger) => forwardingBackend({ ...fixed, logger }, { ...PORT_OPTIONS, ...options, mode: 'forward' }));
+  return open(
+    (logger) => forwardingBackend({ ...fixed, logger }, { ...PORT_OPTIONS, ...options, mode: 'forward' }),
+    options,
+  );
 }
 
-async function open(backend: (logger: RpcBackendDeps['logger']) => ClientBackend): Promise<TestPort> {
+async function open(backend: (logger: RpcBackendDeps['logger']) => ClientBackend, options: Options): Promise<TestPort> {
   const warnings: object[] = [];
-  const port = new ClientPort(probes.version);
-  const { client } = await port.listen(['http://127.0.0.1:0'], [], guard, null);
   const error = (fields: object): void => expect.soft(fields).toBeUndefined();
-  port.open(backend({ info() {}, warn: (fields) => void warnings.push(fields), error }), probes);
+  const logger = { info() {}, warn: (fields: object) => void warnings.push(fields), error };
+  const memory = new ClientMemory({ logger }, options.memory ?? { bytes: 512 * 1024 * 1024 });
+  const port = new ClientPort(probes.version, undefined, undefined, memory);
+  const { client } = await port.listen(['http://127.0.0.1:0'], [], guard, null);
+  port.open(backend(logger), probes);
   onTestFinished(() => port.close());
-  return { url: client[0] as string, warnings, close: () => port.close() };
+  return { url: client[0] as string, warnings, memory, close: () => port.close() };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { WebSocketBoundary } from '../src/proxy/websocket-boundary.js';
+import { WebSocketBoundary } from '../src/http/websocket-boundary.js';
 
 const frame = (header: readonly number[], length: number) => Buffer.from([...header, ...Buffer.alloc(length, 0x82)]);
 

@@ -143,8 +143,8 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/rpc-server': {
     imports: ['protocol', 'text-files'],
     testImports: ['testbed'],
-    folders: ['calls', 'node', 'tls', 'http', 'http2', 'grpc', 'proxy', 'port', 'internal'],
-    cyclesIn: ['http2', 'grpc'],
+    folders: ['calls', 'node', 'memory', 'tls', 'http', 'http2', 'grpc', 'proxy', 'port', 'internal'],
+    cyclesIn: ['memory', 'http2', 'grpc'],
   },
   'packages/client': {
     imports: ['protocol'],

@@ -12,6 +12,7 @@ import {
   answerProbe,
   CertificateRelay,
   type ClientBackend,
+  type ClientMemory,
   ClientPort,
   type DescriptorReserve,
   forwardingBackend,
@@ -67,6 +68,7 @@ const BETWEEN_MODES: ProbeSource = {
 export class ForwardingPort extends ClientPort {
   /** Decides whether the machine at an address may get calls. */
   readonly verify: TargetVerifier['verify'];
+  readonly memory: ClientMemory;
   readonly callers = new TrustedCallers();
   /** Called before the targets of a call are chosen. */
   beforeForwarding: () => void = () => undefined;
@@ -94,8 +96,16 @@ export class ForwardingPort extends ClientPort {
   });
   readonly #parse = keepLastResult((...urls: string[]) => urls.map((url) => new URL(url)));
 
-  constructor(logger: Logger, network: Network, peerDial: () => Dial, reserve: DescriptorReserve, routes?: HttpRoutes) {
-    super(VERSION_REPORT, undefined, routes);
+  constructor(
+    logger: Logger,
+    network: Network,
+    peerDial: () => Dial,
+    reserve: DescriptorReserve,
+    memory: ClientMemory,
+    routes?: HttpRoutes,
+  ) {
+    super(VERSION_REPORT, undefined, routes, memory);
+    this.memory = memory;
     this.#logger = logger;
     this.#network = network;
     this.#reserve = reserve;

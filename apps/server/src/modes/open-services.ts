@@ -43,6 +43,7 @@ import { type MemberProbes, openProbes } from '../status/member-probes.js';
 import { openMetrics } from '../status/member-stats.js';
 import type { ProcessDetectors } from '../status/readiness.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
+import { clientMemoryRegistry } from '../telemetry/client-memory-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Traces } from '../telemetry/traces.js';
 import { FEATURES, type MemberContext } from './features.js';
@@ -148,6 +149,7 @@ export function newMember(
   state.setMaxListeners(0);
   const metrics = openMetrics(opened, config);
   metrics.include(certificateRegistry(deps.clientPort, deps.peerPort));
+  metrics.include(clientMemoryRegistry(deps.clientPort.memory));
   const parts = { id, clusterId, config, node, state, metrics, logger };
   const headroom = tasks.add(new DiskHeadroom(parts, () => files.disk.freeBytes?.(files.folder)));
   return new Member({

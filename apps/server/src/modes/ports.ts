@@ -19,6 +19,7 @@ import { withConsole } from '../console/console-route.js';
 import type { Environment } from '../environment.js';
 import { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { PeerPort } from '../peers/peer-port.js';
+import { newClientMemory } from '../process/client-memory.js';
 import { withIssuer } from '../security/issued-certificate.js';
 import type { Logger } from '../telemetry/logger.js';
 import { DefaultClientPort } from './default-client-port.js';
@@ -54,6 +55,7 @@ export class Ports {
       environment.network,
       () => this.peer.dial,
       this.#reserves.clients,
+      newClientMemory(logger, environment.memoryLimit, config.maxRequestBytes),
       ownRoutes,
     );
     this.defaultClient = new DefaultClientPort({

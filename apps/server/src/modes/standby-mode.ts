@@ -8,6 +8,7 @@ import { callWhileLost } from '../standby/lost-standby.js';
 import { standbyMetrics } from '../standby/standby-metrics.js';
 import { Readiness } from '../status/readiness.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
+import { clientMemoryRegistry } from '../telemetry/client-memory-metrics.js';
 import { VERSION_REPORT } from '../version.js';
 import type { ModeDeps } from './open-services.js';
 
@@ -28,7 +29,11 @@ export function serveStandby(deps: ModeDeps, config: Config, mode: Standby): Sta
     live: () => true,
     notReady: (question) => readiness.health(question),
     readyChecks: readiness.namedChecks(['ready']),
-    metrics: standbyMetrics(loop, certificateRegistry(deps.clientPort, deps.peerPort)),
+    metrics: standbyMetrics(
+      loop,
+      certificateRegistry(deps.clientPort, deps.peerPort),
+      clientMemoryRegistry(deps.clientPort.memory),
+    ),
   };
   deps.clientPort.standBy(config, loop, probes);
   deps.logger.info(

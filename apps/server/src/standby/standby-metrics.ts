@@ -8,7 +8,7 @@ import { usualFigures } from '../telemetry/process-metrics.js';
 
 export function standbyMetrics(
   loop: Pick<StandbyLoop, 'registered' | 'sinceSyncMs'>,
-  certificates: Registry,
+  ...others: Registry[]
 ): ProbeSource['metrics'] {
   const lag = EventLoopLag.sampled();
   const figures = usualFigures(lag);
@@ -21,7 +21,7 @@ export function standbyMetrics(
     'Time since the last report of the cluster; -1 for never.',
     () => (loop.sinceSyncMs === null ? -1 : loop.sinceSyncMs / 1000),
   );
-  const registry = Registry.merge([figures.registry, certificates]);
+  const registry = Registry.merge([figures.registry, ...others]);
   return async () => {
     lag.measure();
     return { contentType: registry.contentType, text: await registry.metrics() };

@@ -13,7 +13,7 @@ export const DIFFERENCES = {
   moveLeader:   ['`MoveLeader`',                                          'served', 'refused', 'served',     'refused'],
   limits:       ['`--max-request-bytes` and `--max-txn-ops`',             'own',    'own',     "leader's",   "leader's"],
   stop:         ['a JSON stream when the machine stops',                  'error',  'error',   'cut off',    'error'],
-  unread:       ['the limit on unread answers of a gRPC connection',      'own',    'own',     'both',       'own'],
+  unread:       ['the memory budget for clients',                         'own',    'own',     'both',       'both'],
 } as const satisfies Record<string, Row>;
 
 export type Difference = keyof typeof DIFFERENCES;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import type { ClientHttp2Session, IncomingHttpHeaders } from 'node:http2';
+import type { ClientHttp2Session } from 'node:http2';
 import { gzipSync } from 'node:zlib';
 import {
   encodeGrpcMessage,
@@ -24,11 +24,9 @@ import { encodeFields, FrameType, frame, PREFACE } from '../../../../packages/rp
 import { answerOf, openCall, unaryCall } from '../../../../packages/rpc-server/test/raw-http2.js';
 import { record } from '../recorded-socket.js';
 import { describeWays } from './describe-ways.js';
-import { expectedAt } from './differences.js';
 import { bytes, destroy, goawayOf, openWatch, putRequest } from './grpc-calls.js';
 
 const { put, range } = KVService.methods;
-const FORWARDED_WINDOW_BYTES = 64 * 1024;
 
 describeWays(['--max-request-bytes=100000', '--grpc-keepalive-min-time=1h'], (way) => {
   let session: ClientHttp2Session;
@@ -190,35 +188,6 @@ describeWays(['--max-request-bytes=100000', '--grpc-keepalive-min-time=1h'], (wa
         Array.from({ length: 1000 }, (_, index) => unaryCall(session, put, putRequest(`many/${index}`))),
       );
       expect(new Set(answers.map((answer) => answer.trailers['grpc-status']))).toEqual(new Set(['0']));
-    });
-  });
-
-  describe('answers that a client asks for and does not read', { tags: ['slow'] }, () => {
-    it('hold twice 64 MiB of memory at most, however many were asked for at once: the rest is refused', async () => {
-      const value = 'v'.repeat(99_000);
-      for (let index = 0; index < 4; index += 1) await unaryCall(session, put, putRequest(`unread/${index}`, value));
-      const answerBytes = 4 * value.length;
-      const blind = way.http2({ initialWindowSize: 0 });
-      const request = encodeGrpcMessage(
-        RangeRequest,
-        RangeRequest.create({ key: bytes('unread/'), rangeEnd: bytes('unread0') }),
-      );
-      const heads = Array.from({ length: 450 }, async () => {
-        const stream = openCall(blind, range);
-        stream.end(request);
-        const [head] = (await once(stream, 'response')) as [IncomingHttpHeaders];
-        return head;
-      });
-      const refused = (await Promise.all(heads)).filter((head) => head['grpc-status'] === '8');
-      await destroy(blind);
-      const most = 2 * 64 * 1024 * 1024;
-      const countedBytes = answerBytes - (expectedAt(way.role, 'unread') === 'own' ? 0 : FORWARDED_WINDOW_BYTES);
-      expect((heads.length - refused.length) * countedBytes).toBeLessThan(most + answerBytes);
-      for (const head of refused) {
-        expect(decodeURIComponent(String(head['grpc-message']))).toMatch(
-          /too many requests|does not read hold 134217728/,
-        );
-      }
     });
   });
 

@@ -9,6 +9,7 @@ import {
   StatusCode,
   toStatusCode,
 } from '@understudy/protocol';
+import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
 
 const { CANCELLED, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, UNAVAILABLE, UNIMPLEMENTED } = StatusCode;
 
@@ -33,6 +34,7 @@ export function statusError(path: string, status: string, message: string): RpcE
   if (code === UNIMPLEMENTED) return new RpcError(code, whyUnimplemented(path, text), { outcome: 'not-applied' });
   // A call that this client cancels gets no status, so the server has cancelled it, as when it stops.
   if (code === CANCELLED) return unavailable(text, 'unknown');
+  if (text === MEMORY_REFUSAL.text) return RpcError.from(MEMORY_REFUSAL);
   const name = etcdErrorName(text);
   if (name !== undefined) {
     const known = etcdErrors[name];
@@ -56,7 +58,7 @@ export function httpError(path: string, status: number): RpcError {
 }
 
 export function mayBeFromProxy({ code, text }: RpcError): boolean {
-  return code === UNAVAILABLE && etcdErrorName(text) === undefined;
+  return code === UNAVAILABLE && etcdErrorName(text) === undefined && text !== MEMORY_REFUSAL.text;
 }
 
 export function unavailable(text: string, outcome: Outcome, cause?: unknown): RpcError {

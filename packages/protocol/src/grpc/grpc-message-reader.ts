@@ -33,6 +33,11 @@ export class GrpcMessageReader {
     return this.body?.length ?? 0;
   }
 
+  /** The stated length of the message that is not complete; 0 if there is none. */
+  get awaitedBytes(): number {
+    return this.body === undefined ? 0 : this.wanted;
+  }
+
   /** True if the bytes so far end between two messages. */
   get complete(): boolean {
     return this.body === undefined && this.prefixed === 0;

@@ -26,6 +26,7 @@ export { type GrpcEnd, type GrpcListener, readGrpcResponse } from './grpc-respon
 export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';
 export { hasSlowDisk, heaviestClients, performanceOf, REPORT_FRESH_MS } from './member-performance.js';
+export { MEMORY_REFUSAL } from './memory-refusal.js';
 export { type RawField, readFields } from './read-fields.js';
 export {
   forSlice,

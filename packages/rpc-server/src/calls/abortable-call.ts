@@ -15,6 +15,7 @@ export class AbortableCall implements Call {
   readonly native: boolean;
   readonly requireLeader: boolean;
   readonly trace: Call['trace'];
+  readonly memory: Call['memory'];
   identity: Caller | null | undefined;
   arrivedMs: number | undefined = undefined;
   #controller: AbortController | null = null;
@@ -32,6 +33,7 @@ export class AbortableCall implements Call {
     this.native = given.native === true;
     this.requireLeader = given.requireLeader === true;
     this.trace = given.trace;
+    this.memory = given.memory;
   }
 
   get signal(): AbortSignal {

@@ -50,6 +50,7 @@ export class AnswerPieces {
   encodedBytes = 0;
   /** Bytes measured since others could last run. */
   #measuredBytes = 0;
+  #skipsStreamed = false;
 
   constructor(type: MessageType<object>, answer: object) {
     this.#type = type;
@@ -59,6 +60,12 @@ export class AnswerPieces {
   /** Must be run to its end before `encoded`. */
   *measure(): Generator<undefined, void> {
     this.bytes = yield* this.#measure(this.#type, this.#answer);
+  }
+
+  /** In place of `measure`, before `json`: `bytes` is then only what is in memory. No streamed list is read. */
+  *measureHeld(): Generator<undefined, void> {
+    this.#skipsStreamed = true;
+    yield* this.measure();
   }
 
   /** Throws at the end if a streamed list was not as long as it was measured. */
@@ -95,7 +102,9 @@ export class AnswerPieces {
       const add = (length: number): void => {
         bytes += tagBytes + sizeOfLength(length);
       };
-      if (value instanceof StreamedList) {
+      if (value instanceof StreamedList && this.#skipsStreamed) {
+        bytes += value.heldBytes?.() ?? 0;
+      } else if (value instanceof StreamedList) {
         const before = bytes;
         while (value.measure(add)) yield;
         this.streamedBytes += bytes - before - (value.heldBytes?.() ?? 0);

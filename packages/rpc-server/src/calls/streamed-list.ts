@@ -18,7 +18,7 @@ export abstract class StreamedList<Element extends object> {
    */
   nextEncoded?(): Uint8Array | null;
 
-  /** The bytes of the list that are in memory already. They count towards the limit for unread answers. */
+  /** The bytes of the list that are in memory already. They count in the memory budget. */
   heldBytes?(): number;
 
   /** Must be called when the answer is sent, or if it is not sent. */

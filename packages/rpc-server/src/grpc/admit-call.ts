@@ -1,5 +1,5 @@
 /** The checks that precede a request over HTTP/2, whether the port serves it or forwards it. */
-import { etcdErrors, StatusCode } from '@understudy/protocol';
+import { StatusCode } from '@understudy/protocol';
 import type { HostGuard } from '../http/host-guard.js';
 import { encodeFields } from '../http2/hpack-encoder.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
@@ -7,12 +7,10 @@ import type { HeaderMap } from '../http2/request-headers.js';
 import { MAX_HEADER_LIST_BYTES } from './connection-options.js';
 import { type Status, trailersOnly } from './grpc-answer.js';
 import { isGrpcRequest } from './grpc-request.js';
-import { MAX_UNREAD_BYTES } from './unread-answers.js';
 
 /** Returns false if it has refused the call. */
 export function admitCall(guard: HostGuard, stream: Http2Stream, headers: HeaderMap): boolean {
-  const isFull = stream.connection.output.pendingBytes > MAX_UNREAD_BYTES;
-  const refusal = isFull ? etcdErrors.tooManyRequests : refusalOfOrigin(guard, headers);
+  const refusal = refusalOfOrigin(guard, headers);
   if (refusal !== null) stream.sendHeaders(trailersOnly(refusal), true);
   return refusal === null;
 }

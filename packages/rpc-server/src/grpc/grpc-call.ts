@@ -17,6 +17,9 @@ import { startDeadline } from '../calls/deadline-timer.js';
 import { toRpcError } from '../calls/errors.js';
 import type { Call, Caller } from '../calls/service-table.js';
 import type { Http2Stream, StreamListener } from '../http2/http2-stream.js';
+import { Arrival } from '../memory/arrival.js';
+import { CallAccount } from '../memory/call-account.js';
+import { PROTOBUF_FACTOR, TINY_MESSAGE_BYTES } from '../memory/costs.js';
 import { failAnswer, OK_TRAILERS, type Status } from './grpc-answer.js';
 import type { GrpcConnection } from './grpc-connection.js';
 import type { GrpcHeaders } from './grpc-request.js';
@@ -35,6 +38,7 @@ export abstract class GrpcCall implements Call, StreamListener {
   readonly forwardedBy: string | undefined;
   readonly requireLeader: boolean;
   readonly trace: Call['trace'];
+  readonly memory: CallAccount;
   raw: Uint8Array | null = null;
   identity: Caller | null | undefined = undefined;
   arrivedMs: number | undefined = undefined;
@@ -48,7 +52,8 @@ export abstract class GrpcCall implements Call, StreamListener {
   readonly #compressed: boolean;
   readonly #reader: GrpcMessageReader;
   readonly #onMessage = (payload: Uint8Array, compressed: boolean): void => this.#message(payload, compressed);
-  #heldBytes = 0;
+  /** Made for the first message that comes in several frames. */
+  #arrival: Arrival | null = null;
   #isGone = false;
   #controller: AbortController | null = null;
   #deadline: NodeJS.Timeout | undefined;
@@ -67,6 +72,7 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.loginRefusal = login?.loginRefusal;
     this.certificate = login?.certificate;
     this.forwardedBy = head.forwardedBy;
+    this.memory = new CallAccount(session.memory);
     this.startedTick = session.server.tick;
     this.#compressed = head.encoding === 'gzip';
     this.#reader = new GrpcMessageReader(session.server.maxMessageBytes);
@@ -89,7 +95,8 @@ export abstract class GrpcCall implements Call, StreamListener {
   abstract get settled(): boolean;
   /** True if a message of the answer is sent only in part. */
   protected abstract get isWithinMessage(): boolean;
-  protected abstract onMessage(payload: Uint8Array): void;
+  /** `heldBytes` were taken while the message arrived. */
+  protected abstract onMessage(payload: Uint8Array, heldBytes: number): void;
   protected abstract onHalfClose(): void;
   /** The caller disconnected, or its deadline has passed. Called at most once. */
   protected abstract onGone(): void;
@@ -129,11 +136,10 @@ export abstract class GrpcCall implements Call, StreamListener {
     if (this.over) return;
     try {
       this.#reader.push(chunk, this.#onMessage);
-      const held = this.#reader.heldBytes;
-      if (held === this.#heldBytes) return;
-      const change = held - this.#heldBytes;
-      this.#heldBytes = held;
-      this.session.holds(change);
+      const { awaitedBytes } = this.#reader;
+      if (awaitedBytes <= TINY_MESSAGE_BYTES || this.over) return;
+      this.#arrival ??= new Arrival(this.memory);
+      if (!this.#arrival.needs(PROTOBUF_FACTOR * awaitedBytes)) throw this.memory.refusal();
     } catch (error) {
       if (!(error instanceof RpcError) && !(error instanceof ProtocolError)) this.logDefect(error);
       this.fail(error);
@@ -148,8 +154,7 @@ export abstract class GrpcCall implements Call, StreamListener {
 
   onClose(): void {
     this.session.forget(this);
-    if (this.#heldBytes > 0) this.session.holds(-this.#heldBytes);
-    this.#heldBytes = 0;
+    this.#arrival?.end();
     clearTimeout(this.#deadline);
     this.#gone();
   }
@@ -157,7 +162,15 @@ export abstract class GrpcCall implements Call, StreamListener {
   #message(payload: Uint8Array, compressed: boolean): void {
     if (this.over) return;
     this.session.received(payload.length);
-    this.onMessage(compressed ? this.#inflated(payload) : payload);
+    const heldBytes = this.#arrival?.bytes ?? 0;
+    this.#arrival?.end();
+    const message = compressed ? this.#inflated(payload) : payload;
+    this.onMessage(message, heldBytes);
+  }
+
+  /** @throws RpcError if the budget is busy */
+  protected hold(bytes: number): void {
+    if (!this.memory.holdRequest(bytes)) throw this.memory.refusal();
   }
 
   #inflated(payload: Uint8Array): Uint8Array {
@@ -191,6 +204,7 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.#isGone = true;
     this.over = true;
     this.#controller?.abort();
+    this.memory.abandon();
     try {
       this.onGone();
     } catch (error) {

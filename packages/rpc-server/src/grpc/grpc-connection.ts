@@ -1,11 +1,13 @@
 /** One HTTP/2 connection of the client port, with its calls and their memory. */
 import type { Duplex } from 'node:stream';
 import { etcdErrors, findMethodByPath, IdTable, RpcError, StatusCode } from '@understudy/protocol';
+import { addressOf } from '../calls/abuse-log.js';
 import type { CertificateLogin } from '../calls/service-table.js';
-import { addressOf } from '../http/abuse-log.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../http2/http2-connection.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
+import { memoryOf } from '../memory/client-memory.js';
+import type { ConnectionMemory } from '../memory/connection-memory.js';
 import { admitCall, refuseLargeHeaders, refuseWithText } from './admit-call.js';
 import { trailersOnly } from './grpc-answer.js';
 import type { GrpcCall } from './grpc-call.js';
@@ -14,10 +16,6 @@ import type { GrpcServer } from './grpc-server.js';
 import { shapesOf } from './shapes.js';
 import { StreamingCall } from './streaming-call.js';
 import { UnaryCall } from './unary-call.js';
-import { refusalToKeep } from './unread-answers.js';
-
-/** The most memory for incomplete messages of a connection. */
-const MAX_HELD_BYTES = 64 * 1024 * 1024;
 
 export class GrpcConnection implements Http2Host {
   readonly server: GrpcServer;
@@ -27,6 +25,7 @@ export class GrpcConnection implements Http2Host {
   forwardedLogin: CertificateLogin | undefined = undefined;
   readonly #socket: Duplex;
   readonly client: string;
+  readonly memory: ConnectionMemory;
   readonly shapes: readonly object[];
   readonly #connection: Http2Connection;
   readonly #maxCalls: number;
@@ -36,15 +35,13 @@ export class GrpcConnection implements Http2Host {
    * limit.
    */
   #detached = 0;
-  #heldBytes = 0;
-  /** Bytes of long answers that are being sent, counted until they are sent. */
-  #owedBytes = 0;
 
   constructor(server: GrpcServer, socket: Duplex, options: Http2Options, commonName: string | undefined) {
     this.server = server;
     this.client = addressOf(socket);
     this.ownLogin = commonName === undefined ? undefined : { commonName, certificate: server.relay?.callerOf(socket) };
     this.#socket = socket;
+    this.memory = memoryOf(socket);
     this.#maxCalls = options.maxConcurrentStreams;
     this.#connection = new Http2Connection(socket, this, options);
     this.shapes = shapesOf(this, this.#connection);
@@ -88,21 +85,6 @@ export class GrpcConnection implements Http2Host {
     this.server.figures.sentBytes += bytes;
   }
 
-  /** Throws if the messages of all calls together take too much memory. */
-  holds(bytes: number): void {
-    this.#heldBytes += bytes;
-    if (bytes > 0 && this.#heldBytes > MAX_HELD_BYTES) throw RpcError.from(etcdErrors.tooManyRequests);
-  }
-
-  owes(bytes: number): void {
-    this.#owedBytes += bytes;
-  }
-
-  /** The reason why an answer that cannot be sent now may not be queued either; null if it may. */
-  refusalToKeep(): RpcError | null {
-    return refusalToKeep(this.#connection.output.pendingBytes + this.#owedBytes);
-  }
-
   onDefect(error: unknown, method?: string): void {
     this.server.logger.error({ err: error, method }, 'a call failed with an unexpected error');
   }
@@ -124,16 +106,12 @@ export class GrpcConnection implements Http2Host {
       stream.sendHeaders(trailersOnly(head.status), true);
       return;
     }
-    if (head.method.kind === 'unary') {
-      const call = new UnaryCall(this, stream, head);
-      this.#calls.add(call);
-      stream.listener = call;
-    } else {
-      const call = new StreamingCall(this, stream, head);
-      this.#calls.add(call);
-      stream.listener = call;
-      call.open();
-    }
+    const call =
+      head.method.kind === 'unary' ? new UnaryCall(this, stream, head) : new StreamingCall(this, stream, head);
+    this.#calls.add(call);
+    stream.listener = call;
+    if (!call.memory.open(head.method, head.token?.length)) call.fail(call.memory.refusal());
+    else if (call instanceof StreamingCall) call.open();
   }
 
   readonly onLargeHeaders = refuseLargeHeaders;

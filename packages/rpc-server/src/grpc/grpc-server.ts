@@ -4,9 +4,9 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { AbuseLog } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
 import type { RpcTarget } from '../calls/service-table.js';
-import { AbuseLog } from '../http/abuse-log.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { serveHttpStream } from '../http2/http-stream.js';
 import type { Http2Options } from '../http2/http2-connection.js';

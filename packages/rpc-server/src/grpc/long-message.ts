@@ -1,8 +1,9 @@
 /** Sends long messages on the stream of a call: encoded in pieces, and no faster than the client takes them. */
 import { GRPC_PREFIX_BYTES, RpcError, StatusCode } from '@understudy/protocol';
 import type { AnswerPieces } from '../calls/answer-pieces.js';
-import { scheduled } from '../calls/scheduled-pieces.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
+import type { CallAccount } from '../memory/call-account.js';
+import { scheduled } from '../memory/scheduled-pieces.js';
 import { HEADERS } from './grpc-answer.js';
 import type { GrpcConnection } from './grpc-connection.js';
 
@@ -12,12 +13,14 @@ const MAX_MESSAGE_BYTES = 2 ** 32 - 1;
 export class LongMessageSender {
   readonly #session: GrpcConnection;
   readonly #stream: Http2Stream;
+  readonly #memory: CallAccount;
   /** Continues when the client takes more. */
   #goOn: (() => void) | null = null;
   /** The rest of the message that has been begun. */
   #unsentBytes = 0;
 
-  constructor(session: GrpcConnection, stream: Http2Stream) {
+  constructor(session: GrpcConnection, stream: Http2Stream, memory: CallAccount) {
+    this.#memory = memory;
     this.#session = session;
     this.#stream = stream;
   }
@@ -35,21 +38,20 @@ export class LongMessageSender {
 
   /**
    * Resolves with false if there is no room for more, or if the call was over before everything was sent. Rejects with an
-   * RpcError if the message is too long or cannot wait; nothing was sent then.
+   * RpcError if the message is too long, or `cover` throws; nothing was sent then. `cover` gets the bytes of the
+   * message that are in memory.
    */
-  async send(pieces: AnswerPieces, isOver: () => boolean): Promise<boolean> {
-    let owed = 0;
+  async send(pieces: AnswerPieces, isOver: () => boolean, cover: (bytes: number) => void): Promise<boolean> {
     try {
       for await (const _ of scheduled(this.#session, pieces.measure())) if (isOver()) break;
       if (isOver()) return false;
-      const refusal = this.#session.refusalToKeep() ?? refusalOfLength(pieces.bytes);
+      const refusal = refusalOfLength(pieces.bytes);
       if (refusal !== null) throw refusal;
-      owed = pieces.bytes - pieces.streamedBytes;
-      this.#session.owes(owed);
+      cover(pieces.bytes - pieces.streamedBytes);
       if (!this.#stream.headersSent) this.#stream.sendHeaders(HEADERS);
       this.#unsentBytes = pieces.bytes;
       let hasRoom = this.#stream.sendData(grpcPrefix(pieces.bytes));
-      for await (const piece of scheduled(this.#session, pieces.encoded())) {
+      for await (const piece of scheduled(this.#session, pieces.encoded(), this.#memory)) {
         if (isOver()) return false;
         this.#unsentBytes -= piece.length;
         hasRoom = this.#stream.sendData(piece);
@@ -58,7 +60,6 @@ export class LongMessageSender {
       }
       return !isOver();
     } finally {
-      this.#session.owes(-owed);
       pieces.close();
     }
   }

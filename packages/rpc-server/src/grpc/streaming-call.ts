@@ -18,7 +18,7 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
   #handler: StreamHandler | null = null;
   #messages = 0;
   readonly #order = new MessageOrder(this.method.output, this);
-  readonly #long = new LongMessageSender(this.session, this.stream);
+  readonly #long = new LongMessageSender(this.session, this.stream, this.memory);
 
   /** Opens the stream of the service. Apart from the constructor, since the service may answer at once. */
   open(): void {
@@ -65,12 +65,18 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
   }
 
   async sendLong(message: object): Promise<boolean> {
+    let covered = 0;
+    const cover = (bytes: number): void => {
+      covered = this.memory.cover(bytes);
+    };
     try {
-      return await this.#long.send(new AnswerPieces(this.method.output, message), () => this.over);
+      return await this.#long.send(new AnswerPieces(this.method.output, message), () => this.over, cover);
     } catch (error) {
       if (!(error instanceof RpcError)) this.logDefect(error);
       this.fail(error);
       return false;
+    } finally {
+      this.memory.give(covered);
     }
   }
 
@@ -87,6 +93,8 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
 
   protected override onMessage(payload: Uint8Array): void {
     this.#messages += 1;
+    // The handler counts what it keeps of a message.
+    this.memory.dropRequest();
     if (this.method.kind === 'server-stream' && this.#messages > 1) return;
     this.#handler?.onMessage(this.method.input.decode(payload));
   }
@@ -103,6 +111,10 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
     this.#long.resume();
     const handler = this.#handler;
     this.#handler = null;
-    handler?.onClose();
+    try {
+      handler?.onClose();
+    } finally {
+      this.memory.release();
+    }
   }
 }

@@ -1,7 +1,8 @@
 /** A unary gRPC call: one message in, one message and a status out. */
-import { encodeGrpcMessage, RpcError, StatusCode } from '@understudy/protocol';
+import { encodeGrpcMessage, isReadOnlyCall, RpcError, StatusCode } from '@understudy/protocol';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
 import { closeLists } from '../calls/message-lists.js';
+import { decodedBytes, PROTOBUF_FACTOR, TINY_MESSAGE_BYTES } from '../memory/costs.js';
 import { HEADERS, OK_TRAILERS } from './grpc-answer.js';
 import { GrpcCall } from './grpc-call.js';
 import { LongMessageSender } from './long-message.js';
@@ -24,12 +25,16 @@ export class UnaryCall extends GrpcCall {
     this.#long?.resume();
   }
 
-  protected override onMessage(payload: Uint8Array): void {
+  protected override onMessage(payload: Uint8Array, heldBytes: number): void {
     // As in gRPC's servers, the call begins when its message has arrived; a second message is ignored.
     if (this.#asked) return;
+    const { input } = this.method;
+    const { length } = payload;
+    if (length > TINY_MESSAGE_BYTES) this.hold(Math.max(0, PROTOBUF_FACTOR * length - heldBytes));
+    const request = input.decode(payload);
+    this.hold(decodedBytes(input, request, length));
     this.#asked = true;
     this.raw = payload;
-    const request = this.method.input.decode(payload);
     this.session.server.target.unary(this.method, request, this).then(
       (answer) => this.#respond(request, answer),
       (error: unknown) => this.#refuse(request, error),
@@ -44,6 +49,7 @@ export class UnaryCall extends GrpcCall {
   /** The handler can use `signal` to stop; until it does, the call counts. */
   protected override onGone(): void {
     this.onWritable();
+    if (!this.#asked) this.memory.release();
     if (this.#asked && !this.#answered && this.stream.closed) this.session.detached(1);
   }
 
@@ -62,7 +68,7 @@ export class UnaryCall extends GrpcCall {
         void this.#respondInPieces(request, pieces);
         return;
       }
-      this.#respondAtOnce(answer, bytes);
+      this.#respondAtOnce(request, answer, bytes);
       this.#ended(request, bytes);
     } catch (error) {
       this.#defect(error);
@@ -70,7 +76,7 @@ export class UnaryCall extends GrpcCall {
     }
   }
 
-  #respondAtOnce(answer: object, bytes: number): void {
+  #respondAtOnce(request: object, answer: object, bytes: number): void {
     const { output } = this.method;
     const sent = this.stream.sendWhole(HEADERS, output, answer, bytes, OK_TRAILERS);
     if (sent > 0) {
@@ -78,11 +84,7 @@ export class UnaryCall extends GrpcCall {
       this.session.sent(sent);
       return;
     }
-    const refusal = this.session.refusalToKeep();
-    if (refusal !== null) {
-      this.fail(refusal);
-      return;
-    }
+    this.memory.coverAnswer(bytes, () => isReadOnlyCall(this.method, request));
     const frame = encodeGrpcMessage(output, answer, bytes);
     this.session.sent(frame.length);
     this.stream.sendHeaders(HEADERS);
@@ -91,9 +93,13 @@ export class UnaryCall extends GrpcCall {
   }
 
   async #respondInPieces(request: object, pieces: AnswerPieces): Promise<void> {
-    this.#long = new LongMessageSender(this.session, this.stream);
+    this.#long = new LongMessageSender(this.session, this.stream, this.memory);
     try {
-      await this.#long.send(pieces, () => this.over);
+      await this.#long.send(
+        pieces,
+        () => this.over,
+        (bytes) => this.memory.coverAnswer(bytes, () => isReadOnlyCall(this.method, request)),
+      );
       if (!this.over) this.finish(undefined);
     } catch (error) {
       this.#defect(error);
@@ -113,6 +119,7 @@ export class UnaryCall extends GrpcCall {
   }
 
   #ended(request: object, answerBytes: number): void {
+    this.memory.release();
     this.session.server.target.unaryEnded?.(this.method, request, this, answerBytes);
   }
 

@@ -1,7 +1,9 @@
 /** Sends whole answers over HTTP. */
 import type { ServerResponse } from 'node:http';
 import type { Requester } from '@understudy/protocol/internal';
-import { scheduled } from '../calls/scheduled-pieces.js';
+import type { CallAccount } from '../memory/call-account.js';
+import { scheduled } from '../memory/scheduled-pieces.js';
+import { countUnsent } from './response-memory.js';
 
 export function answerJson(response: ServerResponse, status: number, body: unknown): void {
   answer(response, status, 'application/json', JSON.stringify(body));
@@ -27,10 +29,11 @@ export async function answerInPieces(
   contentType: string,
   pieces: Iterable<string>,
   requester: Requester,
+  memory: CallAccount,
 ): Promise<void> {
   if (response.headersSent || response.destroyed) return;
   response.writeHead(status, { 'content-type': contentType, 'x-content-type-options': 'nosniff' });
-  await writePieces(response, pieces, requester);
+  await writePieces(response, pieces, requester, memory);
   if (!response.destroyed) response.end();
 }
 
@@ -39,10 +42,13 @@ export async function writePieces(
   response: ServerResponse,
   pieces: Iterable<string>,
   requester: Requester,
+  memory: CallAccount,
 ): Promise<void> {
-  for await (const piece of scheduled(requester, pieces)) {
+  for await (const piece of scheduled(requester, pieces, memory)) {
     if (response.destroyed) return;
-    if (!response.write(piece)) await writable(response);
+    const hasRoom = response.write(piece);
+    countUnsent(response, memory);
+    if (!hasRoom) await writable(response);
   }
 }
 

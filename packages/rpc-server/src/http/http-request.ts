@@ -3,7 +3,10 @@
 import type { IncomingMessage } from 'node:http';
 import { etcdErrors, RpcError, StatusCode } from '@understudy/protocol';
 import { StreamDecoder } from '@understudy/text-files/internal';
-import { addressOf } from './abuse-log.js';
+import { addressOf } from '../calls/abuse-log.js';
+import { Arrival } from '../memory/arrival.js';
+import type { CallAccount } from '../memory/call-account.js';
+import { JSON_FACTOR, TINY_MESSAGE_BYTES } from '../memory/costs.js';
 import { decodeJson, undecodable } from './json-bytes.js';
 import { JsonValues } from './json-values.js';
 
@@ -16,29 +19,51 @@ export function pathOf(request: Pick<IncomingMessage, 'url'>): string {
 }
 
 /** As `readBytes`, for JSON. */
-export function readBody(request: IncomingMessage, maxBytes: number, timeoutMs?: number): Promise<string> {
-  return readBytes(request, maxBytes, timeoutMs).then(decodeJson);
+export function readBody(
+  request: IncomingMessage,
+  maxBytes: number,
+  memory: CallAccount,
+  timeoutMs?: number,
+): Promise<string> {
+  return readBytes(request, maxBytes, memory, timeoutMs).then(decodeJson);
 }
 
-/** Rejects with an RpcError; the rest of the body is then discarded as it arrives. */
-export function readBytes(request: IncomingMessage, maxBytes: number, timeoutMs = BODY_TIMEOUT_MS): Promise<Buffer> {
+/**
+ * Takes memory for the body, at its stated length if it has one. Rejects with an RpcError; the rest of the body is then
+ * discarded as it arrives.
+ */
+export function readBytes(
+  request: IncomingMessage,
+  maxBytes: number,
+  memory: CallAccount,
+  timeoutMs = BODY_TIMEOUT_MS,
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const chunks: Buffer[] = [];
+    const statedBytes = Number(request.headers['content-length']) || 0;
+    const arrival = new Arrival(memory);
+    let chunks: Buffer[] | null = [];
     let bytes = 0;
     const late = setTimeout(() => refuse(cancelled(`the body took longer than ${timeoutMs} ms`)), timeoutMs);
-    const refuse = (error: RpcError): void => {
+    const end = (): void => {
       clearTimeout(late);
-      chunks.length = 0;
+      arrival.end();
+      chunks = null;
+    };
+    const refuse = (error: RpcError): void => {
+      end();
       reject(error);
     };
     request.on('data', (chunk: Buffer) => {
+      if (chunks === null) return;
       bytes += chunk.length;
-      if (bytes > maxBytes) refuse(RpcError.from(etcdErrors.requestTooLarge));
-      else chunks.push(chunk);
+      const length = Math.max(bytes, statedBytes);
+      if (length > maxBytes) refuse(RpcError.from(etcdErrors.requestTooLarge));
+      else if (length <= TINY_MESSAGE_BYTES || arrival.needs(JSON_FACTOR * length)) chunks.push(chunk);
+      else refuse(memory.refusal());
     });
     request.on('end', () => {
-      clearTimeout(late);
-      resolve(Buffer.concat(chunks));
+      if (chunks !== null) resolve(Buffer.concat(chunks));
+      end();
     });
     request.on('error', () => refuse(cancelled('the request was cut off')));
     request.on('close', () => refuse(cancelled('the request was cut off')));
@@ -54,17 +79,24 @@ export interface ValueReader {
   onValue(text: string): boolean;
   /** The body has ended; not called after `onValue` has returned false. */
   onEnd(): void;
-  /** A value is longer than the limit, or is not text. */
+  /** A value is longer than the limit, is not text, or finds the memory budget busy. */
   onError(error: Error): void;
 }
 
 /** Reads JSON values that follow each other. An incomplete one at the end is passed on too. */
-export function readValues(request: IncomingMessage, maxBytes: number, reader: ValueReader): void {
+export function readValues(request: IncomingMessage, maxBytes: number, memory: CallAccount, reader: ValueReader): void {
   const values = new JsonValues();
   const decoder = new StreamDecoder();
+  const arrival = new Arrival(memory);
   let wanted = true;
+  const dropValue = (): void => {
+    arrival.end();
+    memory.dropRequest();
+  };
+  request.on('close', dropValue);
   const refuse = (error: Error): void => {
     wanted = false;
+    dropValue();
     reader.onError(error);
   };
   request.on('data', (chunk: Buffer) => {
@@ -76,6 +108,9 @@ export function readValues(request: IncomingMessage, maxBytes: number, reader: V
       return refuse(RpcError.from(etcdErrors.requestTooLarge));
     }
     wanted = complete.every((value) => reader.onValue(value));
+    if (complete.length > 0) dropValue();
+    const isHeld = !wanted || values.pending <= TINY_MESSAGE_BYTES || arrival.needs(JSON_FACTOR * values.pending);
+    if (!isHeld) refuse(memory.refusal());
   });
   request.on('end', () => {
     if (!wanted) return;

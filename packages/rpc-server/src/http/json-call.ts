@@ -2,16 +2,18 @@
 
 import type { IncomingMessage } from 'node:http';
 import { parseGrpcTimeout, RpcError, StatusCode } from '@understudy/protocol';
+import type { CallMemory } from '../calls/call-memory.js';
 import type { Call } from '../calls/service-table.js';
 import { traceContextIn } from '../calls/trace-context.js';
 import { forwardedBy } from './forwarded.js';
 import { clientOf } from './http-request.js';
 
 /** Throws an RpcError if the timeout is invalid. */
-export function jsonCall(request: IncomingMessage): Call {
+export function jsonCall(request: IncomingMessage, memory?: CallMemory): Call {
   const { headers } = request;
   return {
     raw: null,
+    memory,
     client: clientOf(request),
     timeoutMs: timeoutOf(headers['grpc-timeout']),
     token: text(headers['grpc-metadata-token']) ?? headers.authorization,

@@ -7,6 +7,7 @@ import {
   etcdErrors,
   findMethodByHttpPath,
   gatewayError,
+  isReadOnlyCall,
   type MethodDescriptor,
   parseJson,
   RpcError,
@@ -14,13 +15,17 @@ import {
 } from '@understudy/protocol';
 import { AbortableCall } from '../calls/abortable-call.js';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
-import type { RpcTarget } from '../calls/service-table.js';
+import type { Call, RpcTarget } from '../calls/service-table.js';
+import type { CallAccount } from '../memory/call-account.js';
+import { decodedBytes } from '../memory/costs.js';
+import { scheduled } from '../memory/scheduled-pieces.js';
 import { gatewayFailure } from './gateway-failure.js';
 import { answer, answerInPieces, answerJson, answerText } from './http-answer.js';
 import { readBody } from './http-request.js';
 import { maxJsonBytes } from './json-bytes.js';
 import { jsonCall } from './json-call.js';
 import { serveJsonStream } from './json-stream.js';
+import { accountOf, countUnsent, headBytes } from './response-memory.js';
 
 export class JsonGateway {
   readonly #dispatcher: RpcTarget;
@@ -71,26 +76,57 @@ export class JsonGateway {
   }
 
   async #unary(method: MethodDescriptor, request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const text = await readBody(request, this.#maxBodyBytes);
-    const message = parseJson(method.input, text);
-    const call = new AbortableCall(jsonCall(request));
-    response.on('close', () => call.abandon());
+    const memory = accountOf(request, response);
+    try {
+      if (!memory.open(method, headBytes(request))) {
+        request.resume();
+        throw memory.refusal();
+      }
+      const message = parse(method, await readBody(request, this.#maxBodyBytes, memory), memory);
+      const call = new AbortableCall(jsonCall(request, memory));
+      response.on('close', () => call.abandon());
+      await this.#answer(method, message, call, response, memory);
+    } finally {
+      memory.release();
+    }
+  }
+
+  async #answer(
+    method: MethodDescriptor,
+    message: object,
+    call: Call,
+    response: ServerResponse,
+    memory: CallAccount,
+  ): Promise<void> {
+    const isReadOnly = (): boolean => isReadOnlyCall(method, message);
     let whole = '';
     let pieces: AnswerPieces | undefined;
     try {
       const result = await this.#dispatcher.unary(method, message, call);
-      if (lengthIfShort(method.output, result) === null) {
+      const bytes = lengthIfShort(method.output, result);
+      if (bytes === null) {
         pieces = new AnswerPieces(method.output, result);
-        await answerInPieces(response, 200, 'application/json', pieces.json(), call);
+        for await (const _ of scheduled(call, pieces.measureHeld())) if (response.destroyed) return;
+        memory.coverAnswer(pieces.bytes, isReadOnly);
+        await answerInPieces(response, 200, 'application/json', pieces.json(), call, memory);
       } else {
+        memory.coverAnswer(bytes, isReadOnly);
         whole = stringifyJson(method.output, result);
         answer(response, 200, 'application/json', whole);
+        countUnsent(response, memory);
       }
     } finally {
       pieces?.close();
       this.#dispatcher.unaryEnded?.(method, message, call, pieces?.encodedBytes ?? whole.length);
     }
   }
+}
+
+/** @throws RpcError if the budget has no memory for the decoded request */
+function parse({ input }: MethodDescriptor, text: string, memory: CallAccount): object {
+  const message = parseJson(input, text);
+  if (!memory.holdRequest(decodedBytes(input, message, text.length))) throw memory.refusal();
+  return message;
 }
 
 function answerError(response: ServerResponse, error: unknown): void {

@@ -18,10 +18,13 @@ import { AnswerPieces } from '../calls/answer-pieces.js';
 import { startDeadline } from '../calls/deadline-timer.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { Call, RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
+import type { CallAccount } from '../memory/call-account.js';
+import { scheduled } from '../memory/scheduled-pieces.js';
 import { gatewayFailure } from './gateway-failure.js';
 import { answerJson, writePieces } from './http-answer.js';
 import { clientOf, readValues } from './http-request.js';
 import { jsonCall } from './json-call.js';
+import { accountOf, countUnsent, headBytes } from './response-memory.js';
 
 /** Returns a function that ends the stream with an error; null if it has ended already. */
 export function serveJsonStream(
@@ -31,13 +34,16 @@ export function serveJsonStream(
   response: ServerResponse,
   maxValueBytes: number,
 ): ((error: unknown) => void) | null {
-  const answers = new JsonAnswers(method, request, response);
+  const memory = accountOf(request, response);
+  const answers = new JsonAnswers(method, request, response, memory);
   let call: Call;
   let handler: StreamHandler;
   try {
-    call = jsonCall(request);
+    if (!memory.open(method, headBytes(request))) throw memory.refusal();
+    call = jsonCall(request, memory);
     handler = dispatcher.stream(method, answers, call);
   } catch (error) {
+    memory.release();
     request.resume();
     answers.end(error);
     return null;
@@ -55,8 +61,9 @@ export function serveJsonStream(
   response.on('close', () => {
     clearTimeout(deadline);
     handler.onClose();
+    memory.release();
   });
-  readValues(request, maxValueBytes, {
+  readValues(request, maxValueBytes, memory, {
     onValue: (text) => {
       try {
         if (!answers.ended) handler.onMessage(parseJson(method.input, text));
@@ -75,12 +82,14 @@ class JsonAnswers implements StreamSink, MessageSender {
   readonly #method: MethodDescriptor;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
+  readonly #memory: CallAccount;
   readonly #order: MessageOrder;
   ended = false;
   /** Called when more can be sent. */
   onDrain: () => void = () => undefined;
 
-  constructor(method: MethodDescriptor, request: IncomingMessage, response: ServerResponse) {
+  constructor(method: MethodDescriptor, request: IncomingMessage, response: ServerResponse, memory: CallAccount) {
+    this.#memory = memory;
     this.#method = method;
     this.#request = request;
     this.#response = response;
@@ -100,18 +109,25 @@ class JsonAnswers implements StreamSink, MessageSender {
 
   sendShort(message: object): boolean {
     if (this.#response.destroyed) return false;
-    return this.#response.write(`${JSON.stringify({ result: toJson(this.#method.output, message) })}\n`);
+    const hasRoom = this.#response.write(`${JSON.stringify({ result: toJson(this.#method.output, message) })}\n`);
+    countUnsent(this.#response, this.#memory);
+    return hasRoom;
   }
 
   async sendLong(message: object): Promise<boolean> {
+    const pieces = new AnswerPieces(this.#method.output, message);
+    const requester = { client: clientOf(this.#request) };
+    let covered = 0;
     try {
-      await writePieces(this.#response, lineOf(new AnswerPieces(this.#method.output, message)), {
-        client: clientOf(this.#request),
-      });
+      for await (const _ of scheduled(requester, pieces.measureHeld()));
+      covered = this.#memory.cover(pieces.bytes);
+      await writePieces(this.#response, lineOf(pieces), requester, this.#memory);
     } catch {
       // A part of the line is sent, so nothing can follow it.
       this.#response.destroy();
     }
+    this.#memory.give(covered);
+    pieces.close();
     return !this.#response.destroyed;
   }
 

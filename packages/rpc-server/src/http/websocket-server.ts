@@ -1,32 +1,24 @@
 /**
  * WebSocket connections of the client port: native ones with the subprotocol `understudy.v1`, and streams of the JSON
  * gateway. For native ones, `ServerSession` of `protocol` handles frames, calls and limits; this file connects it to
- * the socket and the dispatcher.
+ * the socket, and `native-calls.ts` to the dispatcher.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import {
   etcdErrors,
   findMethodByHttpPath,
-  type MessageType,
   type MethodDescriptor,
   RpcError,
-  type ServerCall,
-  type ServerHandler,
   ServerSession,
-  type ServerStream,
   type SessionTransport,
   SUBPROTOCOL,
 } from '@understudy/protocol';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { AbortableCall } from '../calls/abortable-call.js';
-import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
-import { toRpcError } from '../calls/errors.js';
+import { AbuseLog, addressOf } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
-import { scheduled } from '../calls/scheduled-pieces.js';
-import type { Call, CertificateLogin, RpcTarget, StreamHandler } from '../calls/service-table.js';
+import type { RpcTarget } from '../calls/service-table.js';
 import type { CertificateRelay } from '../tls/certificate-relay.js';
-import { AbuseLog, addressOf } from './abuse-log.js';
 import { admitUpgrade } from './admit-request.js';
 import { closeWith, rawHttpResponse } from './closing-response.js';
 import { forwardedBy, wasForwarded } from './forwarded.js';
@@ -34,6 +26,8 @@ import type { HostGuard } from './host-guard.js';
 import { pathOf } from './http-request.js';
 import { maxJsonBytes } from './json-bytes.js';
 import { serveJsonSocket } from './json-websocket.js';
+import { NativeCalls, type Origin } from './native-calls.js';
+import { WebSocketIntake } from './websocket-intake.js';
 
 /** How often connections are pinged. */
 const PING_INTERVAL_MS = 10_000;
@@ -63,11 +57,9 @@ export interface WebSocketRpcServerDeps {
   readonly relay?: CertificateRelay | undefined;
 }
 
-/** The same for all calls of a connection. */
-type Origin = Pick<Call, 'client' | 'forwardedBy'> & CertificateLogin;
-
 interface Connection {
   readonly socket: WebSocket;
+  readonly intake: WebSocketIntake;
   readonly session: ServerSession;
   /** Pings since the client last sent something. */
   silentPings: number;
@@ -76,6 +68,7 @@ interface Connection {
 export class WebSocketRpcServer {
   readonly #deps: WebSocketRpcServerDeps;
   readonly #maxFrameBytes: number;
+  readonly #maxJsonBytes: number;
   readonly #server: WebSocketServer;
   /** For the streams of the JSON gateway, whose messages have the limit of its bodies. */
   readonly #jsonServer: WebSocketServer;
@@ -89,6 +82,7 @@ export class WebSocketRpcServer {
     this.#deps = deps;
     this.#abuseLog = new AbuseLog(deps.member.logger);
     this.#maxFrameBytes = Math.max(MIN_FRAME_BYTES, options.maxRequestBytes + FRAME_HEADROOM_BYTES);
+    this.#maxJsonBytes = maxJsonBytes(options.maxRequestBytes);
     this.#server = new WebSocketServer({
       noServer: true,
       clientTracking: false,
@@ -99,7 +93,7 @@ export class WebSocketRpcServer {
     });
     this.#jsonServer = new WebSocketServer({
       ...this.#server.options,
-      maxPayload: maxJsonBytes(options.maxRequestBytes),
+      maxPayload: this.#maxJsonBytes,
     });
     this.#pings = setInterval(() => this.#pingAll(), PING_INTERVAL_MS);
   }
@@ -109,7 +103,9 @@ export class WebSocketRpcServer {
     if (!isNativeUpgrade(request)) {
       const method = findMethodByHttpPath(pathOf(request));
       if (method !== undefined && method.kind !== 'unary') {
-        this.#jsonServer.handleUpgrade(request, socket, head, (accepted) => this.#openJson(method, request, accepted));
+        this.#jsonServer.handleUpgrade(request, socket, head, (accepted) =>
+          this.#openJson(method, request, accepted, socket),
+        );
         return;
       }
       closeWith(socket, rawHttpResponse('400 Bad Request', `WebSocket clients must use subprotocol ${SUBPROTOCOL}`));
@@ -121,7 +117,7 @@ export class WebSocketRpcServer {
       ? relay?.loginIn(request.headers, socket)
       : { commonName, certificate: commonName === undefined ? undefined : relay?.callerOf(socket) };
     const from = { client, ...login, forwardedBy: forwardedBy(request.headers) };
-    this.#server.handleUpgrade(request, socket, head, (accepted) => this.#open(accepted, client, from));
+    this.#server.handleUpgrade(request, socket, head, (accepted) => this.#open(accepted, socket, client, from));
   }
 
   /** Asks every client to connect to another member. */
@@ -138,22 +134,25 @@ export class WebSocketRpcServer {
     }
   }
 
-  #openJson(method: MethodDescriptor, request: IncomingMessage, socket: WebSocket): void {
-    const end = serveJsonSocket(this.#deps.dispatcher, method, request, socket);
+  #openJson(method: MethodDescriptor, request: IncomingMessage, socket: WebSocket, raw: Duplex): void {
+    const intake = new WebSocketIntake(socket, raw, this.#maxJsonBytes);
+    const end = serveJsonSocket(this.#deps.dispatcher, method, request, socket, intake);
     this.#jsonStreams.add(end);
     socket.once('close', () => this.#jsonStreams.delete(end));
   }
 
-  #open(socket: WebSocket, client: string, from: Origin): void {
+  #open(socket: WebSocket, raw: Duplex, client: string, from: Origin): void {
     const { member, dispatcher, refusesWrites } = this.#deps;
+    const intake = new WebSocketIntake(socket, raw, this.#maxFrameBytes);
+    const flush = (): void => session.flush();
     const session: ServerSession = new ServerSession(
       {
-        transport: this.#transport(socket, client, () => session.drained()),
-        handler: new SessionHandler(dispatcher, member, from),
+        transport: this.#transport(socket, intake, client, () => session.drained()),
+        handler: new NativeCalls({ dispatcher, logger: member.logger, from, memory: intake.connection, flush }),
       },
       { memberId: member.id, clusterId: member.clusterId, maxFrameBytes: this.#maxFrameBytes },
     );
-    const connection: Connection = { socket, session, silentPings: 0 };
+    const connection: Connection = { socket, intake, session, silentPings: 0 };
     this.#connections.add(connection);
     socket.binaryType = 'nodebuffer';
     socket.on('message', (frame: Buffer, isBinary: boolean) => {
@@ -174,24 +173,28 @@ export class WebSocketRpcServer {
     });
   }
 
-  #transport(socket: WebSocket, client: string, drained: () => void): SessionTransport {
+  #transport(socket: WebSocket, intake: WebSocketIntake, client: string, drained: () => void): SessionTransport {
     return {
-      send: (frame) => socket.send(frame, BINARY, drained),
+      send: (frame) => {
+        socket.send(frame, BINARY, drained);
+        intake.connection.measure();
+      },
       schedule: (flush) => process.nextTick(flush),
       fail: (error) => {
         this.#abuseLog.log(client, error.message);
         socket.close(CLOSE_PROTOCOL_ERROR, closeReason(error.message));
       },
       bufferedBytes: () => socket.bufferedAmount,
-      pauseReading: () => socket.pause(),
-      resumeReading: () => socket.resume(),
+      pauseReading: () => intake.pause(),
+      resumeReading: () => intake.resume(),
     };
   }
 
   #pingAll(): void {
     for (const connection of this.#connections) {
       // A ping behind unread data would prove nothing: then TCP detects whether the client is still there.
-      if (connection.socket.bufferedAmount > 0) {
+      // Neither can an answer be read while the connection waits for memory.
+      if (connection.socket.bufferedAmount > 0 || connection.intake.isWaiting) {
         connection.silentPings = 0;
       } else if (connection.silentPings < MAX_SILENT_PINGS) {
         connection.silentPings += 1;
@@ -210,131 +213,4 @@ export function isNativeUpgrade({ headers }: IncomingMessage): boolean {
 /** At most 123 bytes are allowed. The text may quote the client, so it is reduced to ASCII, one byte each. */
 function closeReason(text: string): string {
   return text.replace(/[^\x20-\x7e]/g, '?').slice(0, 120);
-}
-
-/** The answer is one frame, but other work can run while it is encoded. */
-async function respondInPieces(call: ServerCall, pieces: AnswerPieces, from: Origin): Promise<void> {
-  try {
-    for await (const _ of scheduled(from, pieces.measure())) if (call.done) return;
-    const answer = call.reserve(pieces.bytes);
-    if (answer === null) return;
-    let at = 0;
-    for await (const piece of scheduled(from, pieces.encoded())) {
-      if (call.done) return;
-      answer.body.set(piece, at);
-      at += piece.length;
-    }
-    if (!call.done) call.respondReserved(answer);
-  } finally {
-    pieces.close();
-  }
-}
-
-class SessionHandler implements ServerHandler {
-  readonly #dispatcher: RpcTarget;
-  readonly #member: AnsweringMember;
-  readonly #from: Origin;
-
-  constructor(dispatcher: RpcTarget, member: AnsweringMember, from: Origin) {
-    this.#dispatcher = dispatcher;
-    this.#member = member;
-    this.#from = from;
-  }
-
-  unary(method: MethodDescriptor, raw: Uint8Array, call: ServerCall): void {
-    const { timeoutMs, token, requireLeader } = call;
-    const given = new AbortableCall({
-      raw,
-      timeoutMs: timeoutMs === 0 ? undefined : timeoutMs,
-      token,
-      client: this.#from.client,
-      commonName: this.#from.commonName,
-      loginRefusal: this.#from.loginRefusal,
-      certificate: this.#from.certificate,
-      forwardedBy: this.#from.forwardedBy,
-      native: true,
-      requireLeader,
-    });
-    call.onCancel = () => given.abandon();
-    const request = method.input.decode(raw);
-    this.#dispatcher.unary(method, request, given).then(
-      (answer) => this.#respond(call, request, given, answer),
-      (error: unknown) => {
-        call.fail(toRpcError(error));
-        this.#dispatcher.unaryEnded?.(method, request, given, 0);
-      },
-    );
-  }
-
-  async #respond(call: ServerCall, request: object, given: Call, answer: object): Promise<void> {
-    let bytes: number | null = null;
-    try {
-      const { output } = call.method;
-      bytes = lengthIfShort(output, answer);
-      if (bytes === null) {
-        const pieces = new AnswerPieces(output, answer);
-        await respondInPieces(call, pieces, this.#from);
-        bytes = pieces.encodedBytes;
-      } else {
-        call.respond(answer, bytes);
-      }
-    } catch (error) {
-      if (!(error instanceof RpcError)) this.onDefect(error, call.method);
-      call.fail(toRpcError(error));
-    }
-    this.#dispatcher.unaryEnded?.(call.method, request, given, bytes ?? 0);
-  }
-
-  open(method: MethodDescriptor, stream: ServerStream): void {
-    const handler = this.#dispatcher.stream(
-      method,
-      {
-        send: (message) => {
-          const hasRoom = Object.isFrozen(message)
-            ? stream.sendBytes(encodedOnce(method.output, message))
-            : stream.send(message);
-          if (!hasRoom) stream.pauseReading();
-          return hasRoom;
-        },
-        end: (error) => (error === undefined ? stream.end() : stream.fail(toRpcError(error))),
-      },
-      {
-        raw: null,
-        timeoutMs: undefined,
-        token: stream.token,
-        ...this.#from,
-        requireLeader: stream.requireLeader,
-      },
-    );
-    stream.onMessage = (payload) => handler.onMessage(method.input.decode(payload));
-    stream.onHalfClose = () => handler.onHalfClose();
-    stream.onWritable = () => {
-      stream.resumeReading();
-      handler.onDrain();
-    };
-    stream.onCancel = () => handler.onClose();
-    // In a later turn, since the handler may be sending.
-    stream.onEnd = () => void setImmediate(() => this.#close(handler, method));
-  }
-
-  #close(handler: StreamHandler, method: MethodDescriptor): void {
-    try {
-      handler.onClose();
-    } catch (error) {
-      this.onDefect(error, method);
-    }
-  }
-
-  onDefect(error: unknown, method: MethodDescriptor): void {
-    this.#member.logger.error({ err: error, method: method.path }, 'a call failed with an unexpected error');
-  }
-}
-
-const encodings = new WeakMap<object, Uint8Array>();
-
-/** A service freezes a message that it sends to many streams, so that all of them share one encoding. */
-function encodedOnce(type: MessageType<object>, frozen: object): Uint8Array {
-  const bytes = encodings.get(frozen) ?? type.encode(frozen);
-  encodings.set(frozen, bytes);
-  return bytes;
 }

@@ -5,6 +5,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable, Writable } from 'node:stream';
+import type { ConnectionMemory } from '../memory/connection-memory.js';
 import { encodeFields } from './hpack-encoder.js';
 import type { Http2Stream, StreamListener } from './http2-stream.js';
 import type { HeaderMap } from './request-headers.js';
@@ -50,6 +51,7 @@ class HttpStreamRequest extends Readable {
   readonly method: string;
   readonly url: string;
   readonly clientAddress: string;
+  readonly memory: ConnectionMemory | null;
   readonly headers: Record<string, string>;
   /** True once the whole body has been received. */
   complete = false;
@@ -58,6 +60,7 @@ class HttpStreamRequest extends Readable {
   constructor(stream: Http2Stream, headers: HeaderMap, client: string) {
     super();
     this.clientAddress = client;
+    this.memory = stream.connection.output.memory;
     this.#stream = stream;
     this.method = headers[':method'] ?? 'GET';
     this.url = headers[':path'] ?? '/';

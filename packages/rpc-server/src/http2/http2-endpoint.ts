@@ -5,6 +5,7 @@
  */
 import type { Duplex } from 'node:stream';
 import { IdTable } from '@understudy/protocol';
+import { memoryOf } from '../memory/client-memory.js';
 import { FloodLimit, TINY_BYTES } from './flood-limit.js';
 import type { HeaderList } from './header-list.js';
 import { ConnectionError, ErrorCode, protocolError } from './http2-errors.js';
@@ -63,6 +64,7 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
     this.output = new Http2Output(
       side,
       socket,
+      side === 'server' ? memoryOf(socket) : null,
       this.floodLimit,
       (stream) => this.finish(stream),
       (stream) => this.guarded(() => stream.listener.onWritable()),

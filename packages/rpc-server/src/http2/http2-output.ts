@@ -5,6 +5,7 @@
  */
 import type { Duplex } from 'node:stream';
 import { GRPC_PREFIX_BYTES, type MessageType } from '@understudy/protocol';
+import type { ConnectionMemory } from '../memory/connection-memory.js';
 import { type FloodLimit, TINY_BYTES } from './flood-limit.js';
 import { FrameBuffer } from './frame-buffer.js';
 import { ConnectionError, ErrorCode } from './http2-errors.js';
@@ -31,6 +32,10 @@ const EMPTY_TABLE = Uint8Array.of(0x20);
 export class Http2Output {
   readonly #side: Side;
   readonly #socket: Duplex;
+  /** Counts the unsent bytes of a client's connection. */
+  readonly memory: ConnectionMemory | null;
+  /** The part of `pendingBytes` that `memory` knows. */
+  #countedBytes = 0;
   readonly #floodLimit: FloodLimit;
   readonly #buffer = new FrameBuffer();
   readonly #writer = this.#buffer.writer;
@@ -55,12 +60,14 @@ export class Http2Output {
   constructor(
     side: Side,
     socket: Duplex,
+    memory: ConnectionMemory | null,
     floodLimit: FloodLimit,
     onEnded: (stream: Http2Stream) => void,
     onWritable: (stream: Http2Stream) => void,
   ) {
     this.#side = side;
     this.#socket = socket;
+    this.memory = memory;
     this.#floodLimit = floodLimit;
     this.#onEnded = onEnded;
     this.#onWritable = onWritable;
@@ -204,6 +211,7 @@ export class Http2Output {
     stream.enqueue(bytes);
     this.pendingBytes += bytes.length;
     this.pump(stream);
+    this.#count();
   }
 
   awaitDrain(stream: Http2Stream): void {
@@ -245,9 +253,16 @@ export class Http2Output {
     this.#blocked.delete(stream);
     this.#draining.delete(stream);
     this.pendingBytes -= stream.pendingBytes;
+    if (stream.pendingBytes > 0) this.#count();
     stream.pendingBytes = 0;
     stream.pending = [];
     stream.endBlock = null;
+  }
+
+  #count(): void {
+    const change = this.pendingBytes - this.#countedBytes;
+    this.#countedBytes = this.pendingBytes;
+    this.memory?.queue(change);
   }
 
   /** The most data that the stream may send in its next frame. */
@@ -312,6 +327,7 @@ export class Http2Output {
   flush(): void {
     if (this.#buffer.isEmpty) return;
     this.#buffer.writeTo(this.#socket);
+    this.#count();
     if (this.blocksReading && !this.#socket.writableEnded) this.#socket.pause();
     // In the next round: a client that reads at once would otherwise keep the event loop with one long answer.
     if (this.#draining.size > 0) setImmediate(this.#notifyLater);

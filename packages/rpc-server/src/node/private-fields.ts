@@ -3,6 +3,7 @@
  * missing. A missing field must never make a server trust a client that it would otherwise refuse.
  */
 import { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { Logger } from '../calls/logger.js';
 
 /** The missing fields that each logger has been told about. */
@@ -17,6 +18,16 @@ export function descriptorOf(socket: Socket, logger: Logger): number {
     warnOnce(logger, '_handle.fd', 'connections can use up the file descriptors that the database needs');
   }
   return -1;
+}
+
+/** The bytes of the running write that the kernel has not taken yet; 0 if Node does not reveal them. */
+export function writeQueueOf(socket: Duplex, logger: Logger | undefined): number {
+  const bytes = (socket as { _handle?: { writeQueueSize?: unknown } | null })._handle?.writeQueueSize;
+  if (typeof bytes === 'number') return bytes;
+  if (logger !== undefined && socket instanceof Socket && !socket.destroyed) {
+    warnOnce(logger, '_handle.writeQueueSize', 'a client that slowly reads one long message can be taken for stalled');
+  }
+  return 0;
 }
 
 /**

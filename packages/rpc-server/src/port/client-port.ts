@@ -15,6 +15,7 @@ import { answerText } from '../http/http-answer.js';
 import { createHttpServer } from '../http/http-server.js';
 import { bindUrls, type Listen, listenOnSystem } from '../http/listeners.js';
 import { answerUnavailable } from '../http/unavailable.js';
+import { type ClientMemory, memoryOf } from '../memory/client-memory.js';
 import { Http2Forwarding } from '../proxy/forward-http2.js';
 import type { DialTls, TlsCertificates } from '../tls/tls-certificates.js';
 import { awaitFirstRequest } from './first-request.js';
@@ -82,7 +83,13 @@ export class ClientPort {
   #waitsFor = 'starting';
   #draining = false;
 
-  constructor(version: VersionReport, timeouts: ClientPortTimeouts = CLIENT_PORT_TIMEOUTS, routes?: HttpRoutes) {
+  /** `memory` limits the clients of every backend. All ports without one share a budget of 512 MiB. */
+  constructor(
+    version: VersionReport,
+    timeouts: ClientPortTimeouts = CLIENT_PORT_TIMEOUTS,
+    routes?: HttpRoutes,
+    memory?: ClientMemory,
+  ) {
     this.routes = routes;
     this.#routesAlone =
       routes &&
@@ -95,6 +102,7 @@ export class ClientPort {
     this.#probes = this.#starting;
     this.#timeouts = timeouts;
     this.#handlers = {
+      onConnection: (socket) => void (memory?.accept(socket) ?? memoryOf(socket)),
       onRequest: (request, response) => this.#request(request, response),
       onUpgrade: (request, socket, head) => {
         if (this.#backend === null) closeWith(socket, rawHttpResponse('503 Service Unavailable', this.#waitsFor));

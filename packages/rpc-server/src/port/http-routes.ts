@@ -6,6 +6,7 @@ import { admitRequest } from '../http/admit-request.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { pathOf, readBytes } from '../http/http-request.js';
+import { accountOf, countUnsent } from '../http/response-memory.js';
 import { PortError } from '../tls/port-error.js';
 
 export interface HttpRequest {
@@ -31,6 +32,10 @@ export type HttpRoute = (request: HttpRequest) => HttpAnswer | Promise<HttpAnswe
 
 const ROUTE_PATH = /^\/$|^(?:\/[\w.~-]+)+$/;
 const OWN_PATH = /^\/(?:v3|v3beta|understudy|health|livez|readyz|version|metrics)(?:\/|$)/;
+const STATUS_OF_UNREAD: Partial<Record<StatusCode, number>> = {
+  [StatusCode.CANCELLED]: 408,
+  [StatusCode.UNAVAILABLE]: 503,
+};
 
 export class HttpRoutes {
   readonly guard: HostGuard;
@@ -71,10 +76,16 @@ export class HttpRoutes {
     if (route === undefined) return false;
     // A page's own GET has no origin, also after DNS rebinding, and a route may answer it with anything.
     if (!admitRequest(this.guard, request, response, true)) return true;
-    readBytes(request, this.#maxBodyBytes).then(
-      (body) => this.#answer(route, request, body, response),
-      ({ code, message }: RpcError) => answerText(response, code === StatusCode.CANCELLED ? 408 : 413, message),
-    );
+    const memory = accountOf(request, response);
+    readBytes(request, this.#maxBodyBytes, memory)
+      .then(
+        (body) => this.#answer(route, request, body, response),
+        ({ code, message }: RpcError) => answerText(response, STATUS_OF_UNREAD[code] ?? 413, message),
+      )
+      .finally(() => {
+        countUnsent(response, memory);
+        memory.release();
+      });
     return true;
   }
 

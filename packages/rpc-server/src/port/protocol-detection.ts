@@ -13,6 +13,8 @@ import { onWebSocket, type UpgradeListener } from '../http/websocket-upgrades.js
 import type { TlsCertificates } from '../tls/tls-certificates.js';
 
 export interface ConnectionHandlers {
+  /** Called for each new connection, before it is read. */
+  readonly onConnection?: (socket: Socket) => void;
   readonly onRequest: RequestListener;
   readonly onUpgrade: UpgradeListener;
   /** Takes over a connection that begins with the HTTP/2 preface, which is still unread. */
@@ -91,6 +93,7 @@ function protocolDetector(
 ): (socket: Socket) => void {
   return (socket) => {
     open.add(socket);
+    handlers.onConnection?.(socket);
     socket.once('close', () => open.delete(socket));
     socket.on('error', () => socket.destroy());
     socket.setTimeout(timeouts.firstBytesMs, () => socket.destroy());

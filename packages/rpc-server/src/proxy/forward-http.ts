@@ -9,11 +9,18 @@ import {
   request as requestHttp,
   type ServerResponse,
 } from 'node:http';
+import { findMethodByHttpPath } from '@understudy/protocol';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
+import { pathOf } from '../http/http-request.js';
+import { accountOf, countUnsent, headBytes } from '../http/response-memory.js';
 import { answerUnavailable } from '../http/unavailable.js';
+import { Arrival } from '../memory/arrival.js';
+import type { CallAccount } from '../memory/call-account.js';
+import { PIPE_BYTES } from '../memory/costs.js';
 import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
+import { countWhilePaused } from './paused-pipe.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
 import { connectVerified } from './verified-dial.js';
 
@@ -61,12 +68,31 @@ export function forwardRequest(
   options: ForwardOptions = NO_OPTIONS,
 ): void {
   if (response.destroyed) return;
-  const dial = (target: URL, end: DialEnd): ClientRequest => passOn(request, response, target, tls, options, end);
+  const memory = accountOf(request, response);
+  response.once('close', () => memory.release());
+  if (!memory.open(findMethodByHttpPath(pathOf(request)), 2 * headBytes(request))) {
+    refuse(request, response, memory);
+    return;
+  }
+  const arrival = new Arrival(memory);
+  if (!arrival.needs(Math.min(Number(request.headers['content-length']) || 0, PIPE_BYTES))) {
+    refuse(request, response, memory);
+    return;
+  }
+  request.once('end', () => arrival.end());
+  response.once('close', () => arrival.end());
+  const dial = (target: URL, end: DialEnd): ClientRequest =>
+    passOn(request, response, target, tls, options, end, memory);
   const dialling = dialStaggered(targets, dial, () => {
     request.resume();
     answerUnavailable(request, response, whyNotForwarded(options));
   });
   response.on('close', dialling.destroy);
+}
+
+function refuse(request: IncomingMessage, response: ServerResponse, memory: CallAccount): void {
+  request.resume();
+  answerUnavailable(request, response, memory.refusal().text);
 }
 
 /** Nothing is sent before the connection is open and verified. */
@@ -77,6 +103,7 @@ function passOn(
   tls: DialTls | undefined,
   options: ForwardOptions,
   end: DialEnd,
+  memory: CallAccount,
 ): ClientRequest {
   const onward = requestHttp({
     agent: agentFor(target, tls, options),
@@ -90,6 +117,7 @@ function passOn(
     connected = true;
     end.answered();
     request.pipe(onward).once('close', () => request.unpipe().resume());
+    request.on('data', () => memory.connection.progressed());
   });
   onward.on('response', (answer) => {
     const headers = Object.fromEntries(Object.entries(answer.headers).filter(([name]) => !HOP_HEADERS.has(name)));
@@ -97,6 +125,8 @@ function passOn(
     if (!request.complete && answer.headers.connection === 'close') headers['connection'] = 'close';
     response.writeHead(answer.statusCode ?? 502, headers);
     answer.pipe(response);
+    answer.on('data', () => countUnsent(response, memory));
+    countWhilePaused(answer, memory.connection);
     answer.on('error', () => response.destroy());
   });
   onward.on('error', (error) => {

@@ -9,12 +9,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { findMethodByPath } from '@understudy/protocol';
+import { AbuseLog, addressOf } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
 import type { CallerCertificate } from '../calls/service-table.js';
 import { admitCall, refuseLargeHeaders } from '../grpc/admit-call.js';
 import { type ConnectionOptions, http2Options } from '../grpc/connection-options.js';
 import { isGrpcRequest } from '../grpc/grpc-request.js';
-import { AbuseLog, addressOf } from '../http/abuse-log.js';
 import { admitRequest } from '../http/admit-request.js';
 import { wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
@@ -25,6 +25,8 @@ import { DISCONNECT_MS } from '../http2/http2-endpoint.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import { MAX_READ_AHEAD_BYTES } from '../http2/read-ahead.js';
 import type { HeaderMap } from '../http2/request-headers.js';
+import { memoryOf } from '../memory/client-memory.js';
+import type { ConnectionMemory } from '../memory/connection-memory.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { carriesCredentials } from './credentials.js';
 import { dialFirst, MEMBER_LIMITS } from './dial-member.js';
@@ -104,6 +106,7 @@ interface Upstream {
 /** One connection of a client, with one connection to a member for all new calls. */
 class ForwardedClient implements Http2Host, StreamOwner {
   isStopping = false;
+  readonly memory: ConnectionMemory;
   readonly #deps: Http2ForwardingDeps;
   readonly #onGone: Http2Host['onClose'];
   readonly #connection: Http2Connection;
@@ -119,6 +122,7 @@ class ForwardedClient implements Http2Host, StreamOwner {
   constructor(deps: Http2ForwardingDeps, socket: Duplex, options: Http2Options, onGone: Http2Host['onClose']) {
     this.#deps = deps;
     this.#onGone = onGone;
+    this.memory = memoryOf(socket);
     this.#caller = deps.relay?.callerOf(socket);
     this.#connection = new Http2Connection(socket, this, options);
     // These run after the connection has handled the same events.
@@ -194,6 +198,7 @@ class ForwardedClient implements Http2Host, StreamOwner {
 
   #forward(stream: Http2Stream, headers: HeaderMap, targets: readonly URL[]): void {
     const forwarded = new ForwardedStream(stream, headers, this);
+    if (!forwarded.admit()) return;
     if (targets.length === 0) {
       forwarded.fail(this.#deps.refusal().text);
       return;

@@ -7,14 +7,18 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { FrameWriter } from '@understudy/protocol';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
+import { WebSocketBoundary } from '../http/websocket-boundary.js';
 import { GOODBYE, isNativeUpgrade } from '../http/websocket-server.js';
+import { CallAccount } from '../memory/call-account.js';
+import { memoryOf } from '../memory/client-memory.js';
+import { CONNECTION_BYTES } from '../memory/costs.js';
 import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { forwardedHeaders } from './forward-http.js';
 import { type ForwardOptions, whyNotForwarded } from './member-socket.js';
+import { countWhilePaused } from './paused-pipe.js';
 import { type DialEnd, type Dialling, dialStaggered } from './staggered-dial.js';
 import { dialVerified } from './verified-dial.js';
-import { WebSocketBoundary } from './websocket-boundary.js';
 
 const FINAL_BINARY_FRAME = 0x82;
 /** The longest payload whose length fits into the first two bytes of a frame. */
@@ -54,6 +58,14 @@ export function forwardUpgrade(
     close: () => socket.destroy(),
   };
   if (socket.destroyed) return pipe;
+  const memory = new CallAccount(memoryOf(socket));
+  const { connection } = memory;
+  socket.once('close', () => memory.release());
+  // For the connection to the member.
+  if (connection.isSurplus || !memory.keep(CONNECTION_BYTES)) {
+    closeWith(socket, rawHttpResponse('503 Service Unavailable', memory.refusal().text));
+    return pipe;
+  }
   // The frames are not read here, and the calls may have a token. So even a member that ignores the certificate gets them.
   const caller = isNativeUpgrade(request) ? options.relay?.callerOf(socket) : undefined;
   const dial = (target: URL, end: DialEnd): Dialling => {
@@ -66,6 +78,9 @@ export function forwardUpgrade(
         socket.write(first);
         onward.write(head);
         socket.pipe(onward).pipe(socket);
+        countWhilePaused(socket, connection);
+        countWhilePaused(onward, connection);
+        onward.on('data', () => connection.measure());
         passed(first);
         onward.on('data', passed);
       });

@@ -1,17 +1,19 @@
-/** Logs why the server closed a client's connection for a protocol violation: the client itself may not log it. */
+/** Logs why the server closed a client's connection for what the client did: the client itself may not log it. */
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { Logger } from '../calls/logger.js';
+import type { Logger } from './logger.js';
 
 /** A client may reconnect at once and do the same again. */
 const QUIET_MS = 1000;
 
 export class AbuseLog {
   readonly #logger: Logger;
+  readonly #text: string;
   #loggedMs = Number.NEGATIVE_INFINITY;
   #suppressed = 0;
 
-  constructor(logger: Logger) {
+  constructor(logger: Logger, text = 'closed the connection of a client that broke the protocol') {
+    this.#text = text;
     this.#logger = logger;
   }
 
@@ -23,7 +25,7 @@ export class AbuseLog {
       return;
     }
     const more = this.#suppressed === 0 ? {} : { othersBefore: this.#suppressed };
-    this.#logger.warn({ client, reason, ...more }, 'closed the connection of a client that broke the protocol');
+    this.#logger.warn({ client, reason, ...more }, this.#text);
     this.#loggedMs = now;
     this.#suppressed = 0;
   }

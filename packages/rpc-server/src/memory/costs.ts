@@ -1,0 +1,24 @@
+/** What connections and requests count in the memory budget. */
+import type { MessageType } from '@understudy/protocol';
+import { countElements } from '../calls/message-lists.js';
+
+export const CONNECTION_BYTES = 6 * 1024;
+/** A call or a stream without its messages. */
+export const CALL_BYTES = 2 * 1024;
+/** A call that holds no more than this may use the reserve. */
+export const SMALL_BYTES = 32 * 1024;
+/** A request is in memory as it was received, and again as an entry of the log. */
+export const PROTOBUF_FACTOR = 2;
+/** JSON is also held as text, and its values are decoded into copies. */
+export const JSON_FACTOR = 3;
+/** `CALL_BYTES` includes a message of this length, so the budget never refuses a lease renewal on an open stream. */
+export const TINY_MESSAGE_BYTES = 256;
+/** What Node buffers for one direction of forwarded HTTP/1.1 or WebSocket while the receiver takes no more. */
+export const PIPE_BYTES = 192 * 1024;
+/** The decoded objects for one element of a list, such as an operation of a transaction, and for its result. */
+const ELEMENT_BYTES = 500;
+
+/** What a request of this length costs in addition once it is decoded. */
+export function decodedBytes(type: MessageType<object>, request: object, length: number): number {
+  return length <= TINY_MESSAGE_BYTES ? 0 : ELEMENT_BYTES * countElements(type, request);
+}
