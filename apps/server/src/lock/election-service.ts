@@ -11,7 +11,8 @@ import {
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { LeaderObserver } from './leader-observer.js';
-import { type LockQueue, prefixOf, proclaimIn, type QueueDeps, type QueueEntry } from './lock-queue.js';
+import { type LockQueue, proclaimIn, type QueueDeps, type QueueEntry } from './lock-queue.js';
+import { prefixOf } from './queue-front.js';
 
 export interface ElectionDeps extends QueueDeps {
   readonly queue: LockQueue;
@@ -19,7 +20,7 @@ export interface ElectionDeps extends QueueDeps {
 }
 
 export function addElectionService(table: ServiceTableBuilder, deps: ElectionDeps): void {
-  const { member, queue, access } = deps;
+  const { member, views, queue, access } = deps;
   const { methods } = ElectionService;
   const mayRead = (name: Uint8Array, call: Call): void => access.check(KVService.methods.range, prefixOf(name), call);
   table.add(methods.campaign, (request, call) => campaign(queue, request, call));
@@ -35,13 +36,25 @@ export function addElectionService(table: ServiceTableBuilder, deps: ElectionDep
   table.add(methods.leader, async ({ name }, call) => {
     await member.readBarrier(call);
     mayRead(name, call);
-    const kv = queue.owner(name);
-    if (kv === undefined) throw unlike('election: no leader');
-    return { header: member.header(), kv };
+    const view = views.open(name);
+    try {
+      for (;;) {
+        const asked = member.state.mvcc.revision;
+        const { first, revision } = await view.headSince(asked);
+        // Permissions may have changed while the queue was read.
+        mayRead(name, call);
+        if (first === undefined) throw unlike('election: no leader');
+        const kv = view.read(first, revision);
+        if (kv !== null) return { header: member.header(Math.max(asked, revision)), kv };
+      }
+    } finally {
+      view.close();
+    }
   });
   table.addStream(methods.observe, (sink, call) => {
     return new LeaderObserver({
       member,
+      views,
       sink,
       permitted: ({ name }) => mayRead(name, call),
       access,

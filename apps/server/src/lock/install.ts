@@ -5,9 +5,10 @@ import { leaseCalls } from '../lease/lease-service.js';
 import { addElectionService } from './election-service.js';
 import { LockQueue } from './lock-queue.js';
 import { addLockService } from './lock-service.js';
+import { QueueViews } from './queue-view.js';
 
 export function installLocks({ table, member, leaderCalls, access }: FeatureContext): void {
-  const deps = { member, ...kvCalls(member), ...leaseCalls(member, leaderCalls) };
+  const deps = { member, views: new QueueViews(member), ...kvCalls(member), ...leaseCalls(member, leaderCalls) };
   const queue = new LockQueue(deps);
   addLockService(table, queue, deps);
   addElectionService(table, { ...deps, queue, access });

@@ -1,19 +1,22 @@
 /**
  * The stream of Election.Observe: the present leader, then every proclamation and every change of leader, in order. It
- * follows the whole queue, so that the next leader is known as soon as the last one resigns.
+ * goes through the heads of the view of its queue, and reads each value when it sends it.
  */
-import type { Event, KeyValue, Watch, WatchBatch } from '@understudy/mvcc';
-import { EventType } from '@understudy/mvcc';
-import { etcdErrors, type LeaderRequest, type LeaderResponse, RangeRequest, RpcError } from '@understudy/protocol';
+import { etcdErrors, type LeaderRequest, type LeaderResponse, RpcError } from '@understudy/protocol';
+import { runFirstStep } from '@understudy/protocol/internal';
 import type { Call, TypedStreamHandler } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { OngoingRead } from '../auth/ongoing-read.js';
-import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
-import { prefixOf } from './lock-queue.js';
+import { type Place, prefixOf } from './queue-front.js';
+import type { QueueView, QueueViews } from './queue-view.js';
+
+/** So many unsent heads stay in memory for an observer. One that is further behind continues from history. */
+const MAX_UNSENT = { whileSending: 16_384, whileWaiting: 256 };
 
 export interface LeaderObserverDeps {
   readonly member: Member;
+  readonly views: QueueViews;
   readonly sink: { send(message: LeaderResponse): boolean; end(error?: unknown): void };
   /** Throws if the caller may not read the queue, which is checked when the stream opens. */
   readonly permitted: (request: LeaderRequest) => void;
@@ -23,14 +26,11 @@ export interface LeaderObserverDeps {
 
 export class LeaderObserver implements TypedStreamHandler<LeaderRequest> {
   readonly #deps: LeaderObserverDeps;
-  /** The entries of the queue by key, in latin-1. */
-  readonly #queue = new Map<string, KeyValue>();
   #begun = false;
-  #watch: Watch | null = null;
-  /** The last revision that was sent; 0 for none. */
-  #toldRevision = 0;
   #full = false;
   #closed = false;
+  /** Ends the present wait of `#observe`. */
+  #wake = (): void => {};
 
   constructor(deps: LeaderObserverDeps) {
     this.#deps = deps;
@@ -39,15 +39,12 @@ export class LeaderObserver implements TypedStreamHandler<LeaderRequest> {
   onMessage(request: LeaderRequest): void {
     if (this.#begun) return;
     this.#begun = true;
-    this.#deps.member.readBarrier({ raw: null, timeoutMs: undefined }).then(
-      () => this.#begin(request),
-      (error: unknown) => this.#end(error),
-    );
+    this.#observe(request).catch((error: unknown) => this.#end(error));
   }
 
   onDrain(): void {
     this.#full = false;
-    this.#watch?.resume();
+    this.#wake();
   }
 
   onHalfClose(): void {
@@ -56,75 +53,82 @@ export class LeaderObserver implements TypedStreamHandler<LeaderRequest> {
 
   onClose(): void {
     this.#closed = true;
-    this.#watch?.cancel();
+    this.#wake();
   }
 
-  #begin(request: LeaderRequest): void {
+  async #observe(request: LeaderRequest): Promise<void> {
+    const { member, views, access, call } = this.#deps;
+    const { name } = request;
+    await member.readBarrier({ raw: null, timeoutMs: undefined });
     if (this.#closed) return;
-    const { mvcc } = this.#deps.member.state;
-    try {
-      this.#deps.permitted(request);
-      const range = prefixOf(request.name);
-      const found = mvcc.range(RangeRequest.create(range));
-      if (!found.ok) throw errorForReason(found.reason);
-      for (const kv of found.kvs) this.#queue.set(keyText(kv), kv);
-      const { access, call } = this.#deps;
-      const reading = new OngoingRead({
-        access,
-        call,
-        range,
-        resume: () => this.#watch?.resume(),
-        refuse: (error) => this.#end(error),
-      });
-      const opened = mvcc.watch(
-        { ...range, startRevision: found.revision + 1, prevKv: false, noPut: false, noDelete: false },
-        {
-          events: (batch) => reading.permitted() && this.#events(batch),
-          compacted: () => this.#end(RpcError.from(etcdErrors.compacted)),
-        },
-      );
-      if (!opened.ok) throw errorForReason(opened.reason);
-      this.#watch = opened.watch;
-      this.#tell(found.revision);
-    } catch (error) {
-      this.#end(error);
+    this.#deps.permitted(request);
+    const reading = new OngoingRead({
+      access,
+      call,
+      range: prefixOf(name),
+      resume: () => this.#wake(),
+      refuse: (error) => this.#end(error),
+    });
+    let revision = member.state.mvcc.revision;
+    revision = await this.#tellFrom(views.open(name), revision, reading, true);
+    while (!this.#closed) {
+      if (this.#maySend(reading))
+        revision = await this.#tellFrom(views.openAt(name, revision), revision, reading, false);
+      else await this.#woken();
     }
   }
 
-  #events({ events }: WatchBatch): boolean {
-    if (this.#full) return false;
-    for (const [at, event] of events.entries()) {
-      this.#apply(event);
-      // Within a revision the queue is incomplete.
-      const revision = event.kv.modRevision;
-      if (events[at + 1]?.kv.modRevision !== revision) this.#tell(revision);
+  /** Sends the heads from revision `from` on, and closes the view. Returns the revision to continue at, if it falls behind. */
+  async #tellFrom(view: QueueView, from: number, reading: OngoingRead, isFirst: boolean): Promise<number> {
+    const stopListening = view.onHead(() => this.#wake());
+    try {
+      let head = isFirst ? await view.headSince(from) : view.head;
+      let isTold = false;
+      while (!this.#closed) {
+        view.throwIfFailed();
+        if (isTold && head.next !== null) {
+          head = head.next;
+          isTold = false;
+          if (head.followsGap) throw RpcError.from(etcdErrors.compacted);
+        }
+        const { first, index } = head;
+        const revision = Math.max(from, head.revision);
+        const maySend = !isTold && this.#maySend(reading);
+        if (view.head.index - index > (maySend ? MAX_UNSENT.whileSending : MAX_UNSENT.whileWaiting)) return revision;
+        if (maySend) isTold = await runFirstStep(this.#deps.call, () => this.#tell(view, first, revision, reading));
+        else await this.#woken();
+      }
+      return from;
+    } finally {
+      stopListening();
+      view.close();
     }
+  }
+
+  #maySend(reading: OngoingRead): boolean {
+    return !this.#closed && !this.#full && reading.permitted();
+  }
+
+  /** False if nothing may be sent now. */
+  #tell(view: QueueView, first: Place | undefined, revision: number, reading: OngoingRead): boolean {
+    if (!this.#maySend(reading)) return false;
+    if (first === undefined) return true;
+    const kv = view.read(first, revision);
+    if (kv === null) throw RpcError.from(etcdErrors.compacted);
+    if (!this.#deps.sink.send({ header: this.#deps.member.header(revision), kv })) this.#full = true;
     return true;
   }
 
-  #apply({ type, kv }: Event): void {
-    if (type === EventType.delete) this.#queue.delete(keyText(kv));
-    else this.#queue.set(keyText(kv), kv);
-  }
-
-  #tell(revision: number): void {
-    let first: KeyValue | undefined;
-    for (const kv of this.#queue.values()) {
-      if (first === undefined || kv.createRevision < first.createRevision) first = kv;
-    }
-    if (first === undefined || first.modRevision === this.#toldRevision || this.#closed) return;
-    this.#toldRevision = first.modRevision;
-    if (!this.#deps.sink.send({ header: this.#deps.member.header(revision), kv: first })) this.#full = true;
+  #woken(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+      if (this.#closed) resolve();
+    });
   }
 
   #end(error: unknown): void {
     if (this.#closed) return;
-    this.#closed = true;
-    this.#watch?.cancel();
+    this.onClose();
     this.#deps.sink.end(error);
   }
-}
-
-function keyText({ key }: KeyValue): string {
-  return Buffer.from(key).toString('latin1');
 }

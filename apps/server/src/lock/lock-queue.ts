@@ -1,9 +1,8 @@
 /**
  * The queue for a lock or an election: keys under `name/`, one for each waiting lease, served in the order of their
- * create revisions. A waiting call continues when the key before its own is deleted. Its key is deleted when its caller
- * disconnects. It gets its turn only while its key exists and its lease is valid.
+ * create revisions. A waiting call continues when the view of its queue shows that its key is the first. Its key is deleted
+ * when its caller disconnects. It gets its turn only while its key exists and its lease is valid.
  */
-import type { KeyValue } from '@understudy/mvcc';
 import {
   CompareResult,
   CompareTarget,
@@ -17,15 +16,16 @@ import {
   RangeRequest,
   type ResponseHeader,
   RpcError,
-  SortOrder,
-  SortTarget,
   StatusCode,
   TxnRequest,
   type TxnResponse,
 } from '@understudy/protocol';
+import { runFirstStep } from '@understudy/protocol/internal';
 import { type Call, startDeadline } from '@understudy/rpc-server';
 import { isOwnStop } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { keyOf, prefixOf } from './queue-front.js';
+import type { QueueView, QueueViews } from './queue-view.js';
 
 /** The TTL of the lease that the server grants if the caller has none, as in etcd. */
 const OWN_LEASE_SECONDS = 60;
@@ -37,6 +37,7 @@ const NO_BYTES = new Uint8Array(0);
 /** The other services, which the queue uses like a client. */
 export interface QueueDeps {
   readonly member: Member;
+  readonly views: QueueViews;
   readonly txn: (request: TxnRequest, call: Call) => Promise<TxnResponse>;
   readonly grant: (request: LeaseGrantRequest, call: Call) => Promise<LeaseGrantResponse>;
   readonly timeToLive: (request: LeaseTimeToLiveRequest, call: Call) => Promise<LeaseTimeToLiveResponse>;
@@ -88,13 +89,17 @@ export class LockQueue {
 
   /** Waits for this entry's turn. If that never comes, the caller leaves the queue, since it no longer waits. */
   async turn(name: Uint8Array, place: QueueEntry, call: Call): Promise<ResponseHeader> {
+    const view = this.#deps.views.open(name);
     try {
-      await this.#wait(name, place, call);
+      // One batch of the log may let thousands join.
+      await runFirstStep(call, () => this.#wait(view, place, call));
       const timeoutMs = Math.min(call.timeoutMs ?? ELECTION_WAIT_MS, ELECTION_WAIT_MS);
       return await throughElections(() => this.#recheck(place, call), timeoutMs, call.signal);
     } catch (error) {
-      await this.#giveUp(name, place, call);
+      await this.#giveUp(view, place, call);
       throw error;
+    } finally {
+      view.close();
     }
   }
 
@@ -102,18 +107,28 @@ export class LockQueue {
    * Deletes the key, unless another call with the same lease needs it. A later call has written the key again. An
    * earlier one may have been told that it is the owner, but only if no other key comes first. Never rejects.
    */
-  async #giveUp(name: Uint8Array, { key, revision, writtenAt, isNew }: QueueEntry, call: Call): Promise<void> {
+  async #giveUp(view: QueueView, { key, revision, writtenAt, isNew }: QueueEntry, call: Call): Promise<void> {
     const { txn, member } = this.#deps;
     const { EQUAL, GREATER } = CompareResult;
     const { CREATE, MOD } = CompareTarget;
     const deletion = [{ requestDeleteRange: DeleteRangeRequest.create({ key }) }];
-    const isFirst = { ...prefixOf(name), result: GREATER, target: CREATE, createRevision: revision - 1 };
-    const request = TxnRequest.create({
-      compare: [{ key, rangeEnd: NO_BYTES, result: EQUAL, target: MOD, modRevision: writtenAt }],
-      success: isNew ? deletion : [{ requestTxn: TxnRequest.create({ compare: [isFirst], failure: deletion }) }],
-    });
+    const ifUnchanged = (success: TxnRequest['success']): Promise<TxnResponse> => {
+      const compare = [{ key, rangeEnd: NO_BYTES, result: EQUAL, target: MOD, modRevision: writtenAt }];
+      const propose = () => txn(TxnRequest.create({ compare, success }), this.#provenNow(call));
+      // One deletion or one lost connection may end thousands of waits at once.
+      return throughElections(async () => await runFirstStep(call, propose), ELECTION_WAIT_MS);
+    };
     try {
-      await throughElections(() => txn(request, this.#provenNow(call)), ELECTION_WAIT_MS);
+      if (isNew) return void (await ifUnchanged(deletion));
+      // One key that still comes first spares every member a walk over the queue.
+      const { first } = view.head;
+      if (first !== undefined && first.createRevision < revision) {
+        const compare = [createRevisionIs(keyOf(first), first.createRevision)];
+        const answer = await ifUnchanged([{ requestTxn: TxnRequest.create({ compare, success: deletion }) }]);
+        if (!answer.succeeded || answer.responses[0]?.responseTxn?.succeeded === true) return;
+      }
+      const isFirst = { ...prefixOf(view.name), result: GREATER, target: CREATE, createRevision: revision - 1 };
+      await ifUnchanged([{ requestTxn: TxnRequest.create({ compare: [isFirst], failure: deletion }) }]);
     } catch (error) {
       member.logger.warn({ err: error }, 'a place in the queue of a lock stays until its lease expires');
     }
@@ -124,11 +139,6 @@ export class LockQueue {
     const success = [{ requestDeleteRange: DeleteRangeRequest.create({ key: place.key }) }];
     const request = TxnRequest.create({ compare: [createRevisionIs(place.key, place.revision)], success });
     return this.#deps.txn(request, { ...named(call), raw: null, timeoutMs: undefined });
-  }
-
-  /** The entry that has its turn now; undefined if the queue is empty. */
-  owner(name: Uint8Array): KeyValue | undefined {
-    return this.#range({ ...prefixOf(name), limit: 1, sortTarget: SortTarget.CREATE, sortOrder: SortOrder.ASCEND })[0];
   }
 
   /** Others wait for this deletion, so it is also done if the caller's token has expired while it waited. */
@@ -142,45 +152,40 @@ export class LockQueue {
     return id;
   }
 
-  async #wait(name: Uint8Array, place: QueueEntry, call: Call): Promise<void> {
+  async #wait(view: QueueView, place: QueueEntry, call: Call): Promise<void> {
     const deadline = call.timeoutMs === undefined ? Number.POSITIVE_INFINITY : performance.now() + call.timeoutMs;
     for (;;) {
-      const [own] = this.#range({ key: place.key });
-      if (own?.createRevision !== place.revision) throw sessionExpired();
-      const before = this.#range({
-        ...prefixOf(name),
-        limit: 1,
-        sortTarget: SortTarget.CREATE,
-        sortOrder: SortOrder.DESCEND,
-        maxCreateRevision: place.revision - 1,
-      })[0];
-      if (before === undefined) return;
-      await this.#deletionOf([before.key, place.key], call.signal, deadline - performance.now());
+      if (!this.#exists(place)) throw sessionExpired();
+      view.throwIfFailed();
+      // The view may be behind, but no key can join ahead of this one.
+      if (view.head.first?.createRevision === place.revision) return;
+      await this.#change(view, place, call.signal, deadline - performance.now());
     }
   }
 
-  /** Resolves when one of the keys goes, or when there is reason to look again. */
-  #deletionOf(keys: readonly Uint8Array[], signal: AbortSignal | undefined, leftMs: number): Promise<void> {
+  /** Resolves when the entry comes first or is deleted, or when there is reason to look again. */
+  #change(view: QueueView, place: QueueEntry, signal: AbortSignal | undefined, leftMs: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const { mvcc } = this.#deps.member.state;
       const settle = (error: RpcError | null): void => {
         clearTimeout(timer);
         signal?.removeEventListener('abort', cancelled);
-        for (const watch of watches) watch?.cancel();
+        stopWaiting();
+        if (opened.ok) opened.watch.cancel();
         if (error === null) resolve();
         else reject(error);
       };
       const cancelled = (): void => settle(new RpcError(StatusCode.CANCELLED, 'context canceled'));
       const timer = startDeadline(leftMs, () => settle(timedOut()));
-      const watches = keys.map((key) => {
-        const request = { key, rangeEnd: NO_BYTES, startRevision: 0, prevKv: false, noPut: true, noDelete: false };
-        const again = (): true => {
-          settle(null);
-          return true;
-        };
-        const opened = mvcc.watch(request, { events: again, compacted: again });
-        return opened.ok ? opened.watch : null;
-      });
+      const again = (): true => {
+        settle(null);
+        return true;
+      };
+      const stopWaiting = view.onTurn(place.revision, again);
+      const opened = mvcc.watch(
+        { key: place.key, rangeEnd: NO_BYTES, startRevision: 0, prevKv: false, noPut: true, noDelete: false },
+        { events: again, compacted: again },
+      );
       if (signal?.aborted === true) cancelled();
       else signal?.addEventListener('abort', cancelled);
     });
@@ -191,15 +196,14 @@ export class LockQueue {
     const { member, timeToLive } = this.#deps;
     const left = await timeToLive({ id: place.lease, keys: false }, { raw: null, timeoutMs: call.timeoutMs });
     await member.readBarrier(call);
-    const [own] = this.#range({ key: place.key });
-    if (own?.createRevision !== place.revision || left.ttl < 0) throw sessionExpired();
+    if (!this.#exists(place) || left.ttl < 0) throw sessionExpired();
     if (call.signal?.aborted === true) throw new RpcError(StatusCode.CANCELLED, 'context canceled');
     return member.header();
   }
 
-  #range(fields: Partial<RangeRequest>): readonly KeyValue[] {
-    const outcome = this.#deps.member.state.mvcc.range(RangeRequest.create(fields));
-    return outcome.ok ? outcome.kvs : [];
+  #exists({ key, revision }: QueueEntry): boolean {
+    const found = this.#deps.member.state.mvcc.range(RangeRequest.create({ key, keysOnly: true }));
+    return found.ok && found.kvs[0]?.createRevision === revision;
   }
 }
 
@@ -227,11 +231,6 @@ export async function proclaimIn(
   const { key, revision, lease } = place;
   const success = [{ requestPut: PutRequest.create({ key, value, lease }) }];
   return txn(TxnRequest.create({ compare: [createRevisionIs(key, revision)], success }), { ...named(call), raw: null });
-}
-
-/** Keys of the queue: those below `name/`. */
-export function prefixOf(name: Uint8Array): { key: Uint8Array; rangeEnd: Uint8Array } {
-  return { key: Buffer.concat([name, Buffer.from('/')]), rangeEnd: Buffer.concat([name, Buffer.from('0')]) };
 }
 
 function createRevisionIs(key: Uint8Array, createRevision: number): TxnRequest['compare'][number] {

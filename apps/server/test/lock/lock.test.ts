@@ -13,6 +13,7 @@ import { RaftNodeError } from '@understudy/raft-node';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LockQueue } from '../../src/lock/lock-queue.js';
+import { QueueViews } from '../../src/lock/queue-view.js';
 import { fromRaft } from '../../src/member/errors.js';
 import { jsonCall } from '../json-call.js';
 import { type LoneServer, startLoneServer } from '../lone-server.js';
@@ -51,6 +52,7 @@ async function impatient(id: string, failure: () => RpcStatus | undefined): Prom
   const { dispatcher, member } = lone.services;
   const queue = new LockQueue({
     member,
+    views: new QueueViews(member),
     txn: async (request, context) => {
       const failed = failure();
       if (failed !== undefined) throw failed instanceof RpcError ? failed : RpcError.from(failed);
