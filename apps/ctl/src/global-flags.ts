@@ -12,6 +12,7 @@ import { badArgs, CtlError, ExitCode } from './exit-code.js';
 import { type Io, lineWriter } from './io.js';
 import { sizeFlag } from './number-argument.js';
 import { createPrinter, FORMATS } from './output/formats.js';
+import { pieceWriter } from './output/piece-writer.js';
 import type { Printer } from './output/printer.js';
 import { askPassword } from './password.js';
 import { checkedPath } from './path-argument.js';
@@ -244,7 +245,13 @@ export function durationFlag(flag: string, text: string): number {
 export function printerFor(flags: GlobalFlags, io: Io, valueOnly = false): Printer {
   const options = { hex: flags.hex, valueOnly };
   const write = (bytes: Uint8Array): void => io.stdout(bytes);
-  const output = { line: lineWriter(io.stdout), errorLine: lineWriter(io.stderr), write, columns: io.columns };
+  const output = {
+    line: lineWriter(io.stdout),
+    errorLine: lineWriter(io.stderr),
+    write,
+    stream: pieceWriter(io),
+    columns: io.columns,
+  };
   return createPrinter(flags.writeOut, output, options);
 }
 

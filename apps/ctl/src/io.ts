@@ -9,8 +9,8 @@ export interface Io {
   readonly stdin: AsyncIterable<Uint8Array | string>;
   stdout(bytes: Uint8Array): void;
   /**
-   * Resolves when stdout takes more. Watches, and programs that the tool runs, wait for it. Without it they do not wait,
-   * and what a slow reader has not taken stays in memory.
+   * Resolves when stdout takes more. Long answers, watches, and programs that the tool runs wait for it. Without it they
+   * do not wait, and what a slow reader has not taken stays in memory.
    */
   readonly drained?: () => Promise<void>;
   stderr(bytes: Uint8Array): void;

@@ -29,6 +29,8 @@ export interface CommandScope {
 export interface ScopeOptions {
   /** `get` prints values only. */
   readonly valueOnly?: boolean;
+  /** The largest answer that the client takes. Default: as large as the protocol allows. */
+  readonly maxAnswerBytes?: number | undefined;
   /** An interrupt does not close the client: the command ends by itself, and may have something to release. */
   readonly keepOpen?: boolean;
   /** The command has a second client, so a failed connection need not be to one of `--endpoints`. */
@@ -42,13 +44,17 @@ export async function withClient(
   context: RunContext,
   command: Command,
   body: (scope: CommandScope) => Promise<void>,
-  { valueOnly = false, keepOpen = false, hasSecondClient = false, chooseEndpoints }: ScopeOptions = {},
+  { valueOnly = false, maxAnswerBytes, keepOpen = false, hasSecondClient = false, chooseEndpoints }: ScopeOptions = {},
 ): Promise<void> {
   const resolved = resolveGlobalFlags(command, context.io.env);
   const printer = printerFor(resolved, context.io, valueOnly);
   const prepared = await prepareFlags(resolved, context.io);
   const flags = { ...prepared, endpoints: (await chooseEndpoints?.(prepared)) ?? prepared.endpoints };
-  const client = clientFor(flags);
+  const client = clientFor(
+    flags,
+    flags.endpoints,
+    maxAnswerBytes === undefined ? {} : { maxFrameBytes: maxAnswerBytes },
+  );
   const { interrupted } = context.io;
   // Calls in progress fail; watches and keep-alives end without an error.
   const interrupt = (): void => void client.close();

@@ -10,6 +10,7 @@ import {
 } from '@understudy/protocol';
 import { describe, expect, it } from 'vitest';
 import { createPrinter } from '../src/output/formats.js';
+import type { Pieces } from '../src/output/piece-writer.js';
 import type { Printer } from '../src/output/printer.js';
 
 const HEADER = { clusterId: 0xc1, memberId: 0xa1, revision: 7, raftTerm: 2 };
@@ -29,7 +30,10 @@ function printed(
   const line = (prefix: string) => (each: string | Uint8Array) => {
     text += `${prefix}${Buffer.from(each as string).toString()}\n`;
   };
-  print(createPrinter(format, { line: line(''), errorLine: line('!'), write: () => {} }, options));
+  const stream = async (pieces: Pieces): Promise<void> => {
+    for (const piece of pieces) text += Buffer.from(piece as string).toString();
+  };
+  print(createPrinter(format, { line: line(''), errorLine: line('!'), write: () => {}, stream }, options));
   return text;
 }
 

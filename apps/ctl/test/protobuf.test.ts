@@ -1,11 +1,16 @@
 import { PutResponse, RangeResponse, WatchResponse } from '@understudy/protocol';
 import { expect, it } from 'vitest';
 import { createPrinter } from '../src/output/formats.js';
+import type { Pieces } from '../src/output/piece-writer.js';
 import type { Printer } from '../src/output/printer.js';
 
 function printed(print: (printer: Printer) => void): Uint8Array {
   const chunks: Uint8Array[] = [];
-  const output = { line: () => {}, errorLine: () => {}, write: (bytes: Uint8Array) => void chunks.push(bytes) };
+  const write = (bytes: Uint8Array): void => void chunks.push(bytes);
+  const stream = async (pieces: Pieces): Promise<void> => {
+    for (const piece of pieces) write(piece as Uint8Array);
+  };
+  const output = { line: () => {}, errorLine: () => {}, write, stream };
   print(createPrinter('protobuf', output, { hex: false, valueOnly: false }));
   return Buffer.concat(chunks);
 }

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { ClientError } from '@understudy/client';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
@@ -5,7 +6,7 @@ import { describeError } from '../src/exit-code.js';
 import { formatDuration } from '../src/go-duration.js';
 import { goStyleArguments } from '../src/go-style-arguments.js';
 import { parseInt64, saturate } from '../src/number-argument.js';
-import { quoted } from '../src/output/byte-text.js';
+import { hexEscaped, quoted } from '../src/output/byte-text.js';
 import { humanBytes } from '../src/output/human-bytes.js';
 import { stringify } from '../src/output/json-value.js';
 import { buildProgram } from '../src/program.js';
@@ -63,9 +64,23 @@ it.each([
   [Buffer.from('a"b\\c\n\t'), '"a\\"b\\\\c\\n\\t"'],
   [Buffer.from('wörld 字'), '"wörld 字"'],
   [Uint8Array.of(0, 0xff, 0xc3, 0x28), '"\\x00\\xff\\xc3("'],
+  [Buffer.from('\x07\x7f\u0085\u{e0001}\u{1f600}'), '"\\a\\x7f\\u0085\\U000e0001\u{1f600}"'],
   [Buffer.from('\u200b\u{e000}'), '"\\u200b\\ue000"'],
 ])('%j is quoted as %s', (bytes, text) => {
   expect(quoted(bytes)).toBe(text);
+});
+
+it('exactly the valid sequences of UTF-8 are taken for characters', () => {
+  const edges = [0x00, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0];
+  for (let first = 0x80; first <= 0xff; first++) {
+    const rests = edges.flatMap((a) => [[a], ...edges.flatMap((b) => [[a, b], ...edges.map((c) => [a, b, c])])]);
+    const wrong = rests.filter((rest) => {
+      const bytes = Uint8Array.of(first, ...rest);
+      const beginsWithCharacter = [2, 3, 4].some((length) => isUtf8(bytes.subarray(0, length)));
+      return beginsWithCharacter === quoted(bytes).startsWith(`"${hexEscaped(bytes.subarray(0, 1))}`);
+    });
+    expect({ first, wrong }).toEqual({ first, wrong: [] });
+  }
 });
 
 it('JSON keeps every bit of an integer, and escapes what HTML would read', () => {

@@ -5,6 +5,7 @@ import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { resolveGlobalFlags } from '../global-flags.js';
 import { readAll } from '../io.js';
 import { parseInt64, saturate } from '../number-argument.js';
+import { hasParts, MAX_PART_BYTES, readParts } from '../range-parts.js';
 import { type RunContext, withClient } from '../run-context.js';
 import {
   addDelFlags,
@@ -39,7 +40,7 @@ function addPut(program: Command, context: RunContext): void {
     // An empty stdin is no value; for an empty value, the argument is ''.
     const request = putRequest(words, flags, utf8Bytes, input?.length === 0 ? undefined : input);
     await withClient(context, command, async ({ client, printer }) => {
-      printer.put(await client.call(methods.put, request));
+      await printer.put(await client.call(methods.put, request));
     });
   });
 }
@@ -55,9 +56,9 @@ function addGet(program: Command, context: RunContext): void {
       command,
       async ({ client, printer, flags: { writeOut } }) => {
         if (valueOnly && writeOut !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
-        printer.get(await client.call(methods.range, request), request);
+        for await (const { answer, part } of readParts(client, request)) await printer.get(answer, request, part);
       },
-      { valueOnly },
+      { valueOnly, maxAnswerBytes: hasParts(request) ? MAX_PART_BYTES : undefined },
     );
   });
 }
@@ -68,7 +69,7 @@ function addDel(program: Command, context: RunContext): void {
   command.action(async (words: string[], flags: DelFlags) => {
     const request = delRequest(words, flags, utf8Bytes);
     await withClient(context, command, async ({ client, printer }) => {
-      printer.del(await client.call(methods.deleteRange, request));
+      await printer.del(await client.call(methods.deleteRange, request));
     });
   });
 }

@@ -68,7 +68,7 @@ function addTimeToLive(group: Command, context: RunContext): void {
     const id = leaseId(words, 'timetolive');
     const keys = flags.keys ?? false;
     await withClient(context, command, async ({ client, printer }) => {
-      printer.leaseTimeToLive(await client.lease.timeToLive(id, { keys }), keys);
+      await printer.leaseTimeToLive(await client.lease.timeToLive(id, { keys }), keys);
     });
   });
 }
@@ -77,7 +77,7 @@ function addList(group: Command, context: RunContext): void {
   const command = group.command('list').description('list all leases');
   command.action(async () => {
     await withClient(context, command, async ({ client, printer }) => {
-      printer.leases(await client.lease.leases());
+      await printer.leases(await client.lease.leases());
     });
   });
 }

@@ -98,8 +98,7 @@ async function campaign(context: RunContext, scope: CommandScope, name: string, 
 
 async function look({ io }: RunContext, { client, printer }: CommandScope, name: string): Promise<void> {
   for await (const kv of client.election.observe(name, { signal: io.interrupted })) {
-    printer.get({ header: undefined, kvs: [{ ...kv }], more: false, count: 1 });
-    await io.drained?.();
+    await printer.get({ header: undefined, kvs: [{ ...kv }], more: false, count: 1 });
   }
 }
 
@@ -130,7 +129,7 @@ async function whileHeld(
 }
 
 async function printKey({ client, printer }: CommandScope, key: string): Promise<void> {
-  printer.get(await client.call(KVService.methods.range, RangeRequest.create({ key: Buffer.from(key) })));
+  await printer.get(await client.call(KVService.methods.range, RangeRequest.create({ key: Buffer.from(key) })));
 }
 
 function interruptOrLoss({ io: { interrupted } }: RunContext, lost: AbortSignal): Promise<void> {

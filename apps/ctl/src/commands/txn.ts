@@ -28,7 +28,7 @@ export function addTxnCommand(program: Command, context: RunContext): void {
     const { maxRequestBytes } = resolveGlobalFlags(command, context.io.env);
     const request = await readTransaction(context.io, flags.interactive ?? false, maxRequestBytes);
     await withClient(context, command, async ({ client, printer }) => {
-      printer.txn(await client.call(KVService.methods.txn, request), request);
+      await printer.txn(await client.call(KVService.methods.txn, request), request);
     });
   });
 }

@@ -1,6 +1,6 @@
 // wal verify, dump and convert: check, print and convert the log of a stopped member. They refuse a running member.
 import type { CheckedLog } from '@understudy/data-dir/internal';
-import type { LoggedEntry, LogReport, WalEngine } from '@understudy/wal-level';
+import type { InspectLogOptions, LoggedEntry, LogReport, WalEngine } from '@understudy/wal-level';
 import { type Command, Option } from 'commander';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { resolveGlobalFlags } from '../global-flags.js';
@@ -51,11 +51,12 @@ function addDump(group: Command, context: RunContext): void {
     const json = formatOf(command, context) === 'json';
     const line = lineWriter(context.io.stdout);
     const { hex } = resolveGlobalFlags(command, context.io.env);
-    const { wal, report } = await inspect(dataDir, (entry) => {
+    const onEntry = (entry: LoggedEntry): void => {
       if (entry.index < flags.from || entry.index > flags.to) return;
       if (json) line(JSON.stringify(entryJson(entry, flags.data === true)));
       else line(entryLine(entry, flags.data === true, hex));
-    });
+    };
+    const { wal, report } = await inspect(dataDir, { onEntry, ready: context.io.drained });
     if (healthy(report)) return;
     const [, verdict = ''] = reportLines(wal, report);
     throw new CtlError(ExitCode.error, `${verdict}; "wal verify" prints the details`);
@@ -108,14 +109,14 @@ interface Inspected extends CheckedLog {
   readonly wal: string;
 }
 
-async function inspect(dataDir: string, onEntry?: (entry: LoggedEntry) => void): Promise<Inspected> {
+async function inspect(dataDir: string, reader?: InspectLogOptions): Promise<Inspected> {
   // Imported only here: a server and a database, which few commands need.
   const { checkLog, findStoppedMember } = await import('../server-parts.js');
   const { inspectLog } = await import('@understudy/wal-level');
   try {
     const { member, wal } = await findStoppedMember(dataDir);
     const checked = await checkLog(member);
-    if (onEntry !== undefined) await inspectLog(wal, { onEntry, applied: checked.applied });
+    if (reader !== undefined) await inspectLog(wal, { ...reader, applied: checked.applied });
     return { wal, ...checked };
   } catch (cause) {
     const { code, message } = cause as { code?: string; message: string };

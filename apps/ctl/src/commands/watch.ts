@@ -134,16 +134,15 @@ async function watch(context: RunContext, scope: CommandScope, range: WatchRange
     signal: context.io.interrupted,
   });
   try {
+    // The client pauses the watch if its updates are not read.
     for await (const update of watcher.updates()) {
-      if (context.execWords.length === 0) printer.watch(printable(update));
+      if (context.execWords.length === 0) await printer.watch(printable(update));
       else {
         for (const event of update.events) {
-          printer.watch(printable({ header: update.header, events: [event] }));
+          await printer.watch(printable({ header: update.header, events: [event] }));
           await runProgram(context, update, event);
         }
       }
-      // The client pauses the watch if its updates are not read.
-      await context.io.drained?.();
     }
   } catch (error) {
     if (!(error instanceof ClientError) || error.code === 'DEADLINE_EXCEEDED') throw error;
@@ -151,7 +150,7 @@ async function watch(context: RunContext, scope: CommandScope, range: WatchRange
     const { compactRevision = 0 } = error;
     // Only JSON prints an answer without events.
     const header = { clusterId: 0, memberId: 0, revision: 0, raftTerm: 0 };
-    printer.watch({ header, events: [], compactRevision, canceled: true });
+    await printer.watch({ header, events: [], compactRevision, canceled: true });
     throw new CtlError(ExitCode.interrupted, 'watch is canceled by the server', { cause: error });
   }
 }

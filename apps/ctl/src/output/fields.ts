@@ -1,28 +1,31 @@
 // One field a line, `"Name" : value`; text and bytes are quoted literals.
-import { EventType, type KeyValue, type Member, type ResponseHeader, type ResponseOp } from '@understudy/protocol';
+import {
+  type DeleteRangeResponse,
+  EventType,
+  type KeyValue,
+  type LeaseLeasesResponse,
+  type LeaseTimeToLiveResponse,
+  type Member,
+  type PutResponse,
+  type RangeResponse,
+  type ResponseHeader,
+  type TxnResponse,
+} from '@understudy/protocol';
 import { formatDuration } from '../go-duration.js';
 import { quoted } from './byte-text.js';
 import { partialPrinter, unsupported } from './partial-printer.js';
-import type { Printer, WriteLine } from './printer.js';
+import type { Pieces, WritePieces } from './piece-writer.js';
+import { type Printer, type WatchPrint, WHOLE, type WriteLine } from './printer.js';
 import { printReportFields } from './report.js';
 import { hasStorageVersion } from './rows.js';
 
-export function fieldsPrinter(line: WriteLine): Printer {
-  const field = (name: string, value: number | bigint | boolean | string): void => line(`"${name}" : ${String(value)}`);
+type Value = number | bigint | boolean | string;
+
+export function fieldsPrinter(line: WriteLine, stream: WritePieces): Printer {
+  const field = (name: string, value: Value): void => line(fieldText(name, value));
   const text = (name: string, value: string): void => field(name, quoted(Buffer.from(value, 'utf8')));
   const header = (given: ResponseHeader | undefined): void => {
-    field('ClusterID', given?.clusterId ?? 0);
-    field('MemberID', given?.memberId ?? 0);
-    field('Revision', given?.revision ?? 0);
-    field('RaftTerm', given?.raftTerm ?? 0);
-  };
-  const keyValue = (prefix: string, kv: KeyValue): void => {
-    field(`${prefix}Key`, quoted(kv.key));
-    field(`${prefix}CreateRevision`, kv.createRevision);
-    field(`${prefix}ModRevision`, kv.modRevision);
-    field(`${prefix}Version`, kv.version);
-    field(`${prefix}Value`, quoted(kv.value));
-    field(`${prefix}Lease`, kv.lease);
+    for (const [name, value] of headerFields(given)) field(name, value);
   };
   const members = (list: readonly Member[]): void => {
     for (const member of list) {
@@ -34,41 +37,12 @@ export function fieldsPrinter(line: WriteLine): Printer {
       line('');
     }
   };
-  const operation = (op: ResponseOp): void => {
-    if (op.responsePut !== undefined) printer.put(op.responsePut);
-    else if (op.responseRange !== undefined) printer.get(op.responseRange);
-    else if (op.responseDeleteRange !== undefined) printer.del(op.responseDeleteRange);
-    else if (op.responseTxn !== undefined) printer.txn(op.responseTxn);
-  };
-  const printer: Printer = partialPrinter('fields', {
-    get(answer) {
-      header(answer.header);
-      for (const kv of answer.kvs) keyValue('', kv);
-      field('More', answer.more);
-      field('Count', answer.count);
-    },
-    put(answer) {
-      header(answer.header);
-      if (answer.prevKv !== undefined) keyValue('Prev', answer.prevKv);
-    },
-    del(answer) {
-      header(answer.header);
-      field('Deleted', answer.deleted);
-      for (const kv of answer.prevKvs) keyValue('Prev', kv);
-    },
-    txn(answer) {
-      header(answer.header);
-      field('Succeeded', answer.succeeded);
-      for (const op of answer.responses) operation(op);
-    },
-    watch(answer) {
-      header(answer.header);
-      for (const event of answer.events) {
-        field('Type', event.type === EventType.DELETE ? 'DELETE' : 'PUT');
-        if (event.prevKv !== undefined) keyValue('Prev', event.prevKv);
-        if (event.kv !== undefined) keyValue('', event.kv);
-      }
-    },
+  return partialPrinter('fields', {
+    get: (answer, _request, part) => stream(getLines(answer, part)),
+    put: (answer) => stream(putLines(answer)),
+    del: (answer) => stream(delLines(answer)),
+    txn: (answer) => stream(txnLines(answer)),
+    watch: (answer) => stream(watchLines(answer)),
     compaction: (revision) => line(`compacted revision ${revision}`),
     leaseGrant(answer) {
       header(answer.header);
@@ -81,17 +55,8 @@ export function fieldsPrinter(line: WriteLine): Printer {
       field('ID', answer.id);
       field('TTL', answer.ttl);
     },
-    leaseTimeToLive(answer) {
-      header(answer.header);
-      field('ID', answer.id);
-      field('TTL', answer.ttl);
-      field('GrantedTTL', answer.grantedTtl);
-      for (const key of answer.keys) field('Key', quoted(key));
-    },
-    leases(answer) {
-      header(answer.header);
-      for (const lease of answer.leases) field('ID', lease.id);
-    },
+    leaseTimeToLive: (answer) => stream(timeToLiveLines(answer)),
+    leases: (answer) => stream(leaseLines(answer)),
     memberAdd(_name, answer) {
       header(answer.header);
       members(answer.members);
@@ -170,5 +135,84 @@ export function fieldsPrinter(line: WriteLine): Printer {
     report: (report) => printReportFields(report, line),
     moveLeader: (_from, _to, answer) => header(answer.header),
   });
-  return printer;
+}
+
+function fieldText(name: string, value: Value): string {
+  return `"${name}" : ${value}`;
+}
+
+function fieldLine(name: string, value: Value): string {
+  return `${fieldText(name, value)}\n`;
+}
+
+function headerFields(header: ResponseHeader | undefined): [name: string, value: Value][] {
+  return [
+    ['ClusterID', header?.clusterId ?? 0],
+    ['MemberID', header?.memberId ?? 0],
+    ['Revision', header?.revision ?? 0],
+    ['RaftTerm', header?.raftTerm ?? 0],
+  ];
+}
+
+function headerLines(header: ResponseHeader | undefined): Pieces {
+  return headerFields(header).map(([name, value]) => fieldLine(name, value));
+}
+
+function keyValueText(prefix: string, kv: KeyValue): string {
+  return (
+    fieldLine(`${prefix}Key`, quoted(kv.key)) +
+    fieldLine(`${prefix}CreateRevision`, kv.createRevision) +
+    fieldLine(`${prefix}ModRevision`, kv.modRevision) +
+    fieldLine(`${prefix}Version`, kv.version) +
+    fieldLine(`${prefix}Value`, quoted(kv.value)) +
+    fieldLine(`${prefix}Lease`, kv.lease)
+  );
+}
+
+function* getLines({ header, kvs, more, count }: RangeResponse, { isFirst, isLast } = WHOLE): Pieces {
+  if (isFirst) yield* headerLines(header);
+  for (const kv of kvs) yield keyValueText('', kv);
+  if (isLast) yield fieldLine('More', more) + fieldLine('Count', count);
+}
+
+function* putLines({ header, prevKv }: PutResponse): Pieces {
+  yield* headerLines(header);
+  if (prevKv !== undefined) yield keyValueText('Prev', prevKv);
+}
+
+function* delLines({ header, deleted, prevKvs }: DeleteRangeResponse): Pieces {
+  yield* headerLines(header);
+  yield fieldLine('Deleted', deleted);
+  for (const kv of prevKvs) yield keyValueText('Prev', kv);
+}
+
+function* txnLines({ header, succeeded, responses }: TxnResponse): Pieces {
+  yield* headerLines(header);
+  yield fieldLine('Succeeded', succeeded);
+  for (const op of responses) {
+    if (op.responsePut !== undefined) yield* putLines(op.responsePut);
+    else if (op.responseRange !== undefined) yield* getLines(op.responseRange);
+    else if (op.responseDeleteRange !== undefined) yield* delLines(op.responseDeleteRange);
+    else if (op.responseTxn !== undefined) yield* txnLines(op.responseTxn);
+  }
+}
+
+function* watchLines({ header, events }: WatchPrint): Pieces {
+  yield* headerLines(header);
+  for (const { type, prevKv, kv } of events) {
+    yield fieldLine('Type', type === EventType.DELETE ? 'DELETE' : 'PUT');
+    if (prevKv !== undefined) yield keyValueText('Prev', prevKv);
+    if (kv !== undefined) yield keyValueText('', kv);
+  }
+}
+
+function* timeToLiveLines({ header, id, ttl, grantedTtl, keys }: LeaseTimeToLiveResponse): Pieces {
+  yield* headerLines(header);
+  yield fieldLine('ID', id) + fieldLine('TTL', ttl) + fieldLine('GrantedTTL', grantedTtl);
+  for (const key of keys) yield fieldLine('Key', quoted(key));
+}
+
+function* leaseLines({ header, leases }: LeaseLeasesResponse): Pieces {
+  yield* headerLines(header);
+  for (const { id } of leases) yield fieldLine('ID', id);
 }

@@ -3,15 +3,48 @@
 import type { MessageType } from '@understudy/protocol';
 
 export type JsonValue =
-  string | number | bigint | boolean | null | readonly JsonValue[] | { readonly [name: string]: JsonValue };
+  string | number | bigint | boolean | null | Iterable<JsonValue> | { readonly [name: string]: JsonValue };
 
 export function stringify(value: JsonValue): string {
   if (typeof value === 'bigint') return value.toString();
   if (typeof value === 'string') return quote(value);
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
-  if (isList(value)) return `[${value.map(stringify).join(',')}]`;
+  if (isList(value)) return `[${Array.from(value, stringify).join(',')}]`;
   const fields = Object.entries(value).map(([name, field]) => `${quote(name)}:${stringify(field)}`);
   return `{${fields.join(',')}}`;
+}
+
+/** The text of `stringify` in pieces, with each list item by item. */
+export function* jsonPieces(value: JsonValue): Generator<string> {
+  if (typeof value !== 'object' || value === null || !hasList(value)) yield stringify(value);
+  else if (isList(value)) {
+    yield '[';
+    yield* itemPieces(value);
+    yield ']';
+  } else {
+    let before = '{';
+    for (const [name, field] of Object.entries(value)) {
+      yield `${before}${quote(name)}:`;
+      yield* jsonPieces(field);
+      before = ',';
+    }
+    yield '}';
+  }
+}
+
+/** The items of a list, without its brackets. */
+export function* itemPieces(items: Iterable<JsonValue>): Generator<string> {
+  let isFirst = true;
+  for (const item of items) {
+    if (!isFirst) yield ',';
+    yield* jsonPieces(item);
+    isFirst = false;
+  }
+}
+
+/** A list whose items are converted only when they are written. */
+export function listOf<T>(items: readonly T[], convert: (item: T) => JsonValue): Iterable<JsonValue> {
+  return { [Symbol.iterator]: () => items.values().map(convert) };
 }
 
 // Go's encoder also escapes characters that have a meaning in HTML.
@@ -39,7 +72,7 @@ export function messageValue<T extends object>(
     const nested = field.messageType?.();
     const one = (item: unknown): JsonValue =>
       nested === undefined ? scalar(item) : messageValue(nested, item as object, withPlainNames);
-    const value = Array.isArray(given) ? given.map(one) : one(given);
+    const value = Array.isArray(given) ? listOf(given, one) : one(given);
     // The schema models `optional` as a oneof of one field. Scripts rely on that shape only for scalars.
     const isOptionalMessage = nested !== undefined && field.oneof === `_${field.name}`;
     if (field.oneof === undefined || isOptionalMessage) out[field.name] = value;
@@ -58,8 +91,12 @@ function scalar(value: unknown): JsonValue {
   return value instanceof Uint8Array ? base64(value) : (value as JsonValue);
 }
 
-function isList(value: object): value is readonly JsonValue[] {
-  return Array.isArray(value);
+export function isList(value: object): value is Iterable<JsonValue> {
+  return Symbol.iterator in value;
+}
+
+function hasList(value: JsonValue): boolean {
+  return typeof value === 'object' && value !== null && (isList(value) || Object.values(value).some(hasList));
 }
 
 function capitalized(name: string): string {

@@ -1,4 +1,5 @@
-// The interface of all output formats. A printer writes lines, and has no access to stdout or the network.
+// The interface of all output formats. A printer writes lines, and has no access to stdout or the network. Answers that may
+// be long are written as fast as stdout takes them: their methods resolve when that is done.
 import type {
   CompactionResponse,
   DeleteRangeResponse,
@@ -30,6 +31,14 @@ import type { Report } from './report.js';
 
 /** Takes one line without its end; bytes go out as they are. */
 export type WriteLine = (line: string | Uint8Array) => void;
+
+/** Where an answer stands among the parts of a range. Of several parts, each has keys. */
+export interface Part {
+  readonly isFirst: boolean;
+  readonly isLast: boolean;
+}
+
+export const WHOLE: Part = { isFirst: true, isLast: true };
 
 /** The parts of a watch's answer that are printed. */
 export interface WatchPrint {
@@ -67,17 +76,17 @@ export interface SnapshotSummary {
 }
 
 export interface Printer {
-  get(answer: RangeResponse, request?: RangeRequest): void;
-  put(answer: PutResponse): void;
-  del(answer: DeleteRangeResponse): void;
-  txn(answer: TxnResponse, request?: TxnRequest): void;
-  watch(answer: WatchPrint): void;
+  get(answer: RangeResponse, request?: RangeRequest, part?: Part): Promise<void>;
+  put(answer: PutResponse): Promise<void>;
+  del(answer: DeleteRangeResponse): Promise<void>;
+  txn(answer: TxnResponse, request?: TxnRequest): Promise<void>;
+  watch(answer: WatchPrint): Promise<void>;
   compaction(revision: number, answer: CompactionResponse): void;
   leaseGrant(answer: LeaseGrantResponse): void;
   leaseRevoke(id: bigint, answer: LeaseRevokeResponse): void;
   leaseKeepAlive(answer: LeaseKeepAliveResponse): void;
-  leaseTimeToLive(answer: LeaseTimeToLiveResponse, withKeys: boolean): void;
-  leases(answer: LeaseLeasesResponse): void;
+  leaseTimeToLive(answer: LeaseTimeToLiveResponse, withKeys: boolean): Promise<void>;
+  leases(answer: LeaseLeasesResponse): Promise<void>;
   memberAdd(name: string, answer: MemberAddResponse, newcomer?: Omit<Newcomer, 'name'>): void;
   memberRemove(id: number, answer: MemberRemoveResponse): void;
   memberUpdate(id: number, answer: MemberUpdateResponse): void;

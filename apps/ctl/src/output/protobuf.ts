@@ -20,24 +20,28 @@ import {
   WatchResponse,
 } from '@understudy/protocol';
 import { partialPrinter } from './partial-printer.js';
+import type { WritePieces } from './piece-writer.js';
 import type { Printer } from './printer.js';
+import { wirePieces } from './wire-pieces.js';
 
 /** @param write takes bytes as they are, without an end of line */
-export function protobufPrinter(write: (bytes: Uint8Array) => void): Printer {
+export function protobufPrinter(write: (bytes: Uint8Array) => void, stream: WritePieces): Printer {
   const message = <T extends object>(type: MessageType<T>, answer: T): void => write(type.encode(answer));
+  const long = <T extends object>(type: MessageType<T>, answer: T): Promise<void> => stream(wirePieces(type, answer));
   return partialPrinter('protobuf', {
-    get: (answer) => message(RangeResponse, answer),
-    put: (answer) => message(PutResponse, answer),
-    del: (answer) => message(DeleteRangeResponse, answer),
-    txn: (answer) => message(TxnResponse, answer),
+    // The encodings of the parts of a message add up to its own.
+    get: (answer) => long(RangeResponse, answer),
+    put: (answer) => long(PutResponse, answer),
+    del: (answer) => long(DeleteRangeResponse, answer),
+    txn: (answer) => long(TxnResponse, answer),
     watch: ({ header, events, compactRevision, canceled }) =>
-      message(WatchResponse, WatchResponse.create({ header, events: [...events], compactRevision, canceled })),
+      long(WatchResponse, WatchResponse.create({ header, events: [...events], compactRevision, canceled })),
     compaction: (_revision, answer) => message(CompactionResponse, answer),
     leaseGrant: (answer) => message(LeaseGrantResponse, answer),
     leaseRevoke: (_id, answer) => message(LeaseRevokeResponse, answer),
     leaseKeepAlive: (answer) => message(LeaseKeepAliveResponse, answer),
-    leaseTimeToLive: (answer) => message(LeaseTimeToLiveResponse, answer),
-    leases: (answer) => message(LeaseLeasesResponse, answer),
+    leaseTimeToLive: (answer) => long(LeaseTimeToLiveResponse, answer),
+    leases: (answer) => long(LeaseLeasesResponse, answer),
     memberAdd: (_name, answer) => message(MemberAddResponse, answer),
     memberRemove: (_id, answer) => message(MemberRemoveResponse, answer),
     memberUpdate: (_id, answer) => message(MemberUpdateResponse, answer),

@@ -2,7 +2,7 @@
 // the whole message, the others its lines and tables.
 import type { MessageType } from '@understudy/protocol';
 import { quoted } from './byte-text.js';
-import { type JsonValue, messageValue, stringify } from './json-value.js';
+import { isList, type JsonValue, messageValue, stringify } from './json-value.js';
 import { textTable } from './text-table.js';
 import { visible } from './visible-text.js';
 
@@ -39,7 +39,8 @@ export function printReportJson({ type, answer, health }: Report, line: WriteTex
 export function printReportFields({ type, answer }: Report, line: WriteText): void {
   const print = (path: string, value: JsonValue): void => {
     if (typeof value === 'object' && value !== null) {
-      for (const [name, inner] of Object.entries(value)) print(path === '' ? name : `${path}.${name}`, inner);
+      const fields = Object.entries(isList(value) ? [...value] : value);
+      for (const [name, inner] of fields) print(path === '' ? name : `${path}.${name}`, inner);
     } else {
       line(`"${path}" : ${typeof value === 'string' ? quoted(Buffer.from(value, 'utf8')) : String(value)}`);
     }

@@ -1,10 +1,22 @@
 // The format for people and shell scripts, and the default.
-import type { KeyValue, RequestOp, ResponseHeader, ResponseOp } from '@understudy/protocol';
+import type {
+  DeleteRangeResponse,
+  KeyValue,
+  LeaseLeasesResponse,
+  LeaseTimeToLiveResponse,
+  PutResponse,
+  RangeRequest,
+  RangeResponse,
+  ResponseHeader,
+  TxnRequest,
+  TxnResponse,
+} from '@understudy/protocol';
 import { EventType } from '@understudy/protocol';
 import { formatDuration } from '../go-duration.js';
 import { hexEscaped, hexId, leaseHex } from './byte-text.js';
 import { joinEnvironment } from './join-environment.js';
-import type { Printer, WriteLine } from './printer.js';
+import type { Pieces, WritePieces } from './piece-writer.js';
+import type { Printer, WatchPrint, WriteLine } from './printer.js';
 import { printReportLines } from './report.js';
 import { memberRow, snapshotRow, statusRow } from './rows.js';
 import { visible } from './visible-text.js';
@@ -16,64 +28,27 @@ export interface SimpleOptions {
   readonly valueOnly: boolean;
 }
 
-export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: SimpleOptions): Printer {
-  const bytes = (value: Uint8Array): void => line(options.hex ? hexEscaped(value) : value);
-  const pair = (kv: KeyValue, valueOnly = false): void => {
-    if (!valueOnly) bytes(kv.key);
-    bytes(kv.value);
-  };
-  const operation = (op: ResponseOp, request: RequestOp | undefined): void => {
-    if (op.responsePut !== undefined) printer.put(op.responsePut);
-    else if (op.responseRange !== undefined) printer.get(op.responseRange, request?.requestRange);
-    else if (op.responseDeleteRange !== undefined) printer.del(op.responseDeleteRange);
-    else if (op.responseTxn !== undefined) printer.txn(op.responseTxn);
-  };
+export function simplePrinter(
+  line: WriteLine,
+  errorLine: WriteLine,
+  stream: WritePieces,
+  options: SimpleOptions,
+): Printer {
   const member = (id: number, done: string, header: ResponseHeader | undefined): void => {
     line(`Member ${hexId(id)} ${done} cluster ${hexId(header?.clusterId ?? 0)}`);
   };
-  const printer: Printer = {
-    get(answer, request) {
-      if (request?.countOnly) line(String(answer.count));
-      for (const kv of answer.kvs) pair(kv, options.valueOnly);
-    },
-    put(answer) {
-      line('OK');
-      if (answer.prevKv !== undefined) pair(answer.prevKv);
-    },
-    del(answer) {
-      line(String(answer.deleted));
-      for (const kv of answer.prevKvs) pair(kv);
-    },
-    txn(answer, request) {
-      const requests = answer.succeeded ? request?.success : request?.failure;
-      line(answer.succeeded ? 'SUCCESS' : 'FAILURE');
-      for (const [at, op] of answer.responses.entries()) {
-        line('');
-        operation(op, requests?.[at]);
-      }
-    },
-    watch(answer) {
-      for (const event of answer.events) {
-        line(event.type === EventType.DELETE ? 'DELETE' : 'PUT');
-        if (event.prevKv !== undefined) pair(event.prevKv);
-        if (event.kv !== undefined) pair(event.kv);
-      }
-    },
+  return {
+    get: (answer, request) => stream(getLines(answer, request, options)),
+    put: (answer) => stream(putLines(answer, options)),
+    del: (answer) => stream(delLines(answer, options)),
+    txn: (answer, request) => stream(txnLines(answer, request, options)),
+    watch: (answer) => stream(watchLines(answer, options)),
     compaction: (revision) => line(`compacted revision ${revision}`),
     leaseGrant: (answer) => line(`lease ${leaseHex(answer.id)} granted with TTL(${answer.ttl}s)`),
     leaseRevoke: (id) => line(`lease ${leaseHex(id)} revoked`),
     leaseKeepAlive: (answer) => line(`lease ${leaseHex(answer.id)} keepalived with TTL(${answer.ttl})`),
-    leaseTimeToLive(answer, withKeys) {
-      const lease = `lease ${leaseHex(answer.id)}`;
-      if (answer.grantedTtl === 0 && answer.ttl === -1) return line(`${lease} already expired`);
-      const keys = answer.keys.map((key) => (options.hex ? hexEscaped(key) : Buffer.from(key).toString('utf8')));
-      const attached = withKeys ? `, attached keys([${keys.join(' ')}])` : '';
-      line(`${lease} granted with TTL(${answer.grantedTtl}s), remaining(${answer.ttl}s)${attached}`);
-    },
-    leases(answer) {
-      line(`found ${answer.leases.length} leases`);
-      for (const lease of answer.leases) line(leaseHex(lease.id));
-    },
+    leaseTimeToLive: (answer, withKeys) => stream(timeToLiveLine(answer, withKeys, options)),
+    leases: (answer) => stream(leaseLines(answer)),
     memberAdd(name, answer, newcomer) {
       member(answer.member?.id ?? 0, 'added to', answer.header);
       line('');
@@ -107,5 +82,63 @@ export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: Si
     report: (report) => printReportLines(report, line),
     moveLeader: (from, to) => line(`Leadership transferred from ${hexId(from)} to ${hexId(to)}`),
   };
-  return printer;
+}
+
+const NEWLINE = Buffer.from('\n');
+
+function pairLines({ key, value }: KeyValue, { hex }: SimpleOptions, valueOnly = false): Pieces {
+  if (hex) return [`${valueOnly ? '' : `${hexEscaped(key)}\n`}${hexEscaped(value)}\n`];
+  return valueOnly ? [value, NEWLINE] : [key, NEWLINE, value, NEWLINE];
+}
+
+function* getLines(answer: RangeResponse, request: RangeRequest | undefined, options: SimpleOptions): Pieces {
+  if (request?.countOnly) yield `${answer.count}\n`;
+  for (const kv of answer.kvs) yield* pairLines(kv, options, options.valueOnly);
+}
+
+function* putLines({ prevKv }: PutResponse, options: SimpleOptions): Pieces {
+  yield 'OK\n';
+  if (prevKv !== undefined) yield* pairLines(prevKv, options);
+}
+
+function* delLines({ deleted, prevKvs }: DeleteRangeResponse, options: SimpleOptions): Pieces {
+  yield `${deleted}\n`;
+  for (const kv of prevKvs) yield* pairLines(kv, options);
+}
+
+function* txnLines(answer: TxnResponse, request: TxnRequest | undefined, options: SimpleOptions): Pieces {
+  const requests = answer.succeeded ? request?.success : request?.failure;
+  yield answer.succeeded ? 'SUCCESS\n' : 'FAILURE\n';
+  for (const [at, op] of answer.responses.entries()) {
+    yield NEWLINE;
+    if (op.responsePut !== undefined) yield* putLines(op.responsePut, options);
+    else if (op.responseRange !== undefined) yield* getLines(op.responseRange, requests?.[at]?.requestRange, options);
+    else if (op.responseDeleteRange !== undefined) yield* delLines(op.responseDeleteRange, options);
+    else if (op.responseTxn !== undefined) yield* txnLines(op.responseTxn, undefined, options);
+  }
+}
+
+function* watchLines({ events }: WatchPrint, options: SimpleOptions): Pieces {
+  for (const { type, prevKv, kv } of events) {
+    yield type === EventType.DELETE ? 'DELETE\n' : 'PUT\n';
+    if (prevKv !== undefined) yield* pairLines(prevKv, options);
+    if (kv !== undefined) yield* pairLines(kv, options);
+  }
+}
+
+function* timeToLiveLine(answer: LeaseTimeToLiveResponse, withKeys: boolean, { hex }: SimpleOptions): Pieces {
+  const { id, ttl, grantedTtl, keys } = answer;
+  if (grantedTtl === 0 && ttl === -1) return yield `lease ${leaseHex(id)} already expired\n`;
+  yield `lease ${leaseHex(id)} granted with TTL(${grantedTtl}s), remaining(${ttl}s)`;
+  if (!withKeys) return yield NEWLINE;
+  yield ', attached keys([';
+  for (const [at, key] of keys.entries()) {
+    yield `${at === 0 ? '' : ' '}${hex ? hexEscaped(key) : Buffer.from(key).toString('utf8')}`;
+  }
+  yield '])\n';
+}
+
+function* leaseLines({ leases }: LeaseLeasesResponse): Pieces {
+  yield `found ${leases.length} leases\n`;
+  for (const { id } of leases) yield `${leaseHex(id)}\n`;
 }

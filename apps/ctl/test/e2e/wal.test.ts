@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { TestCluster } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { capture } from '../capture.js';
@@ -52,6 +53,16 @@ it('print entries, from one index to another, with their data', async () => {
     .split('\n')
     .map((line) => Buffer.from((JSON.parse(line) as { data: string }).data, 'base64').toString('latin1'));
   expect(values.filter((text) => /key\d.*value\d/s.test(text))).toHaveLength(5);
+});
+
+it('read on only when stdout takes more', async () => {
+  const steps: string[] = [];
+  const drained = async (): Promise<void> => {
+    await nextTurn();
+    steps.push('drained');
+  };
+  await capture(['wal', 'dump', dataDir], { drained, onStdout: () => steps.push('printed') });
+  expect([steps[0], steps.at(-1)]).toEqual(['printed', 'drained']);
 });
 
 it('name the record that is damaged, what is intact and what to do, with exit code 1', async () => {

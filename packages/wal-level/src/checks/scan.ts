@@ -39,6 +39,8 @@ export interface ScanDeps {
   readonly systemBootId: string;
   /** Called with every entry that passes, in order; only the end of the scan shows whether the log may keep it. */
   readonly onEntry: (entry: Entry) => void;
+  /** Awaited between two reads. Must not reject. */
+  readonly ready?: (() => Promise<void>) | undefined;
 }
 
 type ScanDone = (error: unknown, scan: LogScan | null) => void;
@@ -77,7 +79,9 @@ class LogScanner {
           if (entry !== null) this.#deps.onEntry(entry);
         }
         if (records.length > 0) {
-          this.#scan(inspector, cursor, evidence);
+          const next = (): void => this.#scan(inspector, cursor, evidence);
+          if (this.#deps.ready === undefined) next();
+          else void this.#deps.ready().then(() => this.#guarded(next));
           return;
         }
         cursor.close();

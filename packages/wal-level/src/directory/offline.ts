@@ -81,6 +81,8 @@ export interface LoggedEntry {
 export interface InspectLogOptions {
   /** Called with every entry that passes its checks, in order. */
   readonly onEntry?: (entry: LoggedEntry) => void;
+  /** Awaited between two reads, so that a slow receiver of the entries can hold the scan back. Must not reject. */
+  readonly ready?: (() => Promise<void>) | undefined;
   /**
    * The last applied entry, as in `WalLevelOptions.applied`. Damaged entries up to it are treated as compacted, and the
    * report describes the remaining log.
@@ -221,10 +223,10 @@ function lostWhole({ bootCount }: DirectoryIdentity): Damage {
 async function scanned(
   store: LogStore,
   highWater: HighWaterRead,
-  { onEntry, applied }: InspectLogOptions,
+  { onEntry, ready, applied }: InspectLogOptions,
 ): Promise<LogScan> {
   const systemBootId = await readSystemBootId();
-  const deps = { store, highWater, systemBootId, onEntry: (entry: Entry) => onEntry?.(loggedEntry(entry)) };
+  const deps = { store, highWater, systemBootId, ready, onEntry: (entry: Entry) => onEntry?.(loggedEntry(entry)) };
   return (await promisify(scanApplied)(deps, applied)) as LogScan;
 }
 
