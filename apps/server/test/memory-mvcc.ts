@@ -1,5 +1,5 @@
 /** An empty state of keys on a store in memory. */
-import { type Memory, Mvcc } from '@understudy/mvcc';
+import { type Memory, Mvcc, type MvccOptions } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { MemoryMedium, MemoryStore } from '@understudy/store/testing';
 import { MemoryBudget } from '../src/member/memory-budget.js';
@@ -10,10 +10,10 @@ export interface MemoryMvcc {
   readonly store: MemoryStore;
 }
 
-export function openMemoryMvcc(): Promise<MemoryMvcc> {
+export function openMemoryMvcc(options: MvccOptions = {}): Promise<MemoryMvcc> {
   return new Promise((resolve, reject) => {
     const store = new MemoryStore({ medium: new MemoryMedium() });
-    Mvcc.open({ store, prefix: 1, expectedSum: null }, {}, (error, outcome) => {
+    Mvcc.open({ store, prefix: 1, expectedSum: null }, options, (error, outcome) => {
       if (outcome?.ok === true) resolve({ mvcc: outcome.mvcc, store });
       else reject(error);
     });

@@ -170,7 +170,14 @@ export class QueueView {
     if (front === null || this.#isEnded) return false;
     const opened = mvcc.watch(
       { ...prefixOf(this.name), startRevision: revision + 1, prevKv: false, noPut: false, noDelete: false },
-      { events: (batch) => this.#apply(front, batch), compacted: () => this.#followAgain(0) },
+      {
+        events: (batch) => this.#apply(front, batch),
+        long: (long) => {
+          this.#followAgain(long.revision);
+          return false;
+        },
+        compacted: () => this.#followAgain(0),
+      },
     );
     if (!opened.ok) throw errorForReason(opened.reason);
     this.#watch = opened.watch;

@@ -80,8 +80,11 @@ test('20,000 entries come first in turn, and each costs a constant number of vis
   view.close();
 }, 60_000);
 
-test('one revision that deletes very many entries makes one head', async () => {
-  const mvcc = await openState();
+test.each([
+  ['in one batch', undefined],
+  ['too large for a batch', 100_000],
+])('one revision that deletes very many entries makes one head, if its events are %s', async (_, maxGatheredBytes) => {
+  const { mvcc } = await openMemoryMvcc({ maxGatheredBytes });
   const view = new QueueViews({ state: { mvcc } }).open(name);
   const start = await present(view, mvcc);
   for (const id of ids(6000)) write(mvcc, put(id));
@@ -91,6 +94,7 @@ test('one revision that deletes very many entries makes one head', async () => {
   await present(view, mvcc);
   expect(keysAfter(start)).toEqual(['q/0', 'q/9', 'q/90']);
   view.close();
+  expect(mvcc.stats()).toMatchObject({ watches: 0, readers: 0 });
 });
 
 test.each([
