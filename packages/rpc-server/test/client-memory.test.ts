@@ -1,223 +1,258 @@
-import { Duplex } from 'node:stream';
-import { setImmediate as turn } from 'node:timers/promises';
-import { KVService, LeaseService, LockService, type MethodDescriptor, WatchService } from '@understudy/protocol';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Arrival } from '../src/memory/arrival.js';
-import { CallAccount } from '../src/memory/call-account.js';
-import { ClientMemory } from '../src/memory/client-memory.js';
-import type { ConnectionMemory } from '../src/memory/connection-memory.js';
-import { CONNECTION_BYTES } from '../src/memory/costs.js';
+import { once } from 'node:events';
+import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
+import { gzipSync } from 'node:zlib';
+import {
+  Event,
+  encodeGrpcMessage,
+  KeyValue,
+  KVService,
+  PutRequest,
+  RangeRequest,
+  RangeResponse,
+  RequestOp,
+  TxnRequest,
+  WatchResponse,
+} from '@understudy/protocol';
+import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { WebSocket } from 'ws';
+import { type Call, type RpcTarget, StreamedList } from '../src/index.js';
+import { CLIENTS, clientOf, rawSocket, type Transport, watchResponseIn } from './memory-clients.js';
+import { answerOf, openCall } from './raw-http2.js';
+import { openWay, type TestPort, WAYS, type Way } from './ways.js';
 
 const MIB = 1024 * 1024;
-const { put } = KVService.methods;
+const BUDGET = { bytes: 16 * MIB, stallMs: 300 };
+const TRANSPORTS = Object.keys(CLIENTS) as Transport[];
+const { put, range, txn } = KVService.methods;
+const putOf = (bytes: number, key = 'k'): PutRequest =>
+  PutRequest.create({ key: Buffer.from(key), value: new Uint8Array(bytes) });
+const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 20_000 });
+const idle = { onMessage() {}, onDrain() {}, onHalfClose() {}, onClose() {} };
 
-let budget: ClientMemory;
-let warnings: object[];
+class Events extends StreamedList<Event> {
+  static readonly count = 100;
+  static readonly event = Event.create({ kv: KeyValue.create({ value: new Uint8Array(20_000) }) });
+  #left = Events.count;
 
-beforeEach(() => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-  warnings = [];
-  const logger = { info() {}, error() {}, warn: (fields: object) => void warnings.push(fields) };
-  budget = new ClientMemory({ logger }, { bytes: 88 * MIB });
-});
-afterEach(() => void vi.useRealTimers());
+  measure(add: (bytes: number) => void): boolean {
+    for (let at = 0; at < Events.count; at += 1) add(Event.sizeOf(Events.event));
+    return false;
+  }
 
-const newSocket = (): Duplex => new Duplex({ read() {}, write() {} });
-const newCall = (connection: ConnectionMemory = budget.accept(newSocket())): CallAccount => new CallAccount(connection);
+  next(): Event[] | null {
+    return this.#left-- > 0 ? [Events.event] : null;
+  }
 
-async function pass(seconds: number, each: () => void = () => undefined): Promise<void> {
-  for (let step = 0; step < 2 * seconds; step += 1) {
-    each();
-    vi.advanceTimersByTime(500);
-    await turn();
+  close(): void {}
+}
+
+/** A put of the key `held` waits for `settle`. A range gets 400 kB that its handler does not count. */
+function newStore() {
+  const calls: Call[] = [];
+  let settle = (): void => undefined;
+  const settled = new Promise<void>((resolve) => {
+    settle = resolve;
+  });
+  const kvs = Array<KeyValue>(4).fill(KeyValue.create({ value: new Uint8Array(100_000) }));
+  const target: RpcTarget = {
+    async unary(method, request, call) {
+      calls.push(call);
+      if (method === put && Buffer.from((request as PutRequest).key).toString() === 'held') await settled;
+      return method === range ? RangeResponse.create({ kvs }) : method.output.create({});
+    },
+    stream(_, sink, call) {
+      calls.push(call);
+      sink.send({ ...WatchResponse.create(), events: new Events() });
+      return idle;
+    },
+  };
+  onTestFinished(settle);
+  return { calls, settle, target };
+}
+
+/** Its streams send as much as the port takes. */
+const eager: Partial<RpcTarget> = {
+  unary: async (method) => method.output.create({}),
+  stream(_, sink) {
+    const onDrain = (): void => {
+      while (sink.send(WatchResponse.create({ cancelReason: 'x'.repeat(20_000) })));
+    };
+    onDrain();
+    return { ...idle, onDrain };
+  },
+};
+
+/** Fills the memory for requests with puts whose handlers wait. */
+async function fillRequests(port: TestPort, calls: readonly Call[]): Promise<void> {
+  for (let bytes = MIB; bytes > 40_000;) {
+    const [served, { refusals }] = [calls.length, port.memory];
+    void clientOf('gRPC', port.url).call(put, putOf(bytes, 'held'));
+    await until(() => expect(calls.length + port.memory.refusals).toBe(served + refusals + 1));
+    if (port.memory.refusals > refusals) bytes /= 2;
   }
 }
 
-/** Two calls that hold all memory for answers. */
-function fillAnswers(): CallAccount[] {
-  const calls = [newCall(), newCall()];
-  for (const call of calls) while (call.take(MIB));
-  return calls;
+async function busyPort(way: Way) {
+  const store = newStore();
+  const port = await openWay(way, store.target, { memory: { bytes: BUDGET.bytes } });
+  await fillRequests(port, store.calls);
+  return { ...store, port };
 }
 
-it('a call returns everything when it is released, and a connection when it closes', async () => {
-  const socket = newSocket();
-  const call = newCall(budget.accept(socket));
-  expect([call.open(put), call.holdRequest(MIB), call.take(10), call.take(MIB), call.keep(99)]).not.toContain(false);
-  await call.awaitPiece();
-  call.connection.queue(MIB);
+describe.each(WAYS)('at a %s port', (way) => {
+  describe.each(TRANSPORTS)('over %s', (transport) => {
+    it('every call has memory, and all of it returns', async () => {
+      const { target, calls } = newStore();
+      const port = await openWay(way, target, { memory: BUDGET });
+      const client = clientOf(transport, port.url);
+      expect([await client.call(put, putOf(MIB)), await client.call(range, RangeRequest.create())]).toEqual([
+        'ok',
+        'ok',
+      ]);
+      await until(() => expect(port.memory.usedBytes).toBeLessThan(20_000));
+      expect((await client.watch()).events).toHaveLength(Events.count);
+      expect(calls.map(({ memory }) => memory?.take(1) !== undefined && memory.keep(1))).toEqual([false, false, true]);
+      client.close();
+      await until(() => expect(port.memory.usedBytes).toBe(0));
+      await until(() => expect(port.member.memory.usedBytes).toBeLessThan(20_000));
+    });
+
+    it('a stalled reader is closed only once others need memory', async () => {
+      const store = newStore();
+      const port = await openWay(
+        way,
+        { ...store.target, stream: eager.stream as RpcTarget['stream'] },
+        { memory: BUDGET },
+      );
+      clientOf(transport, port.url).stall();
+      await until(() => expect(port.memory.usedBytes).toBeGreaterThan(25_000));
+      const began = performance.now();
+      const other = clientOf('gRPC', port.url);
+      while (performance.now() - began < 2 * BUDGET.stallMs) await other.call(put, putOf(100_000));
+      expect(port.memory.closedConnections).toBe(0);
+      await fillRequests(port, store.calls);
+      await vi.waitFor(
+        async () => {
+          await other.call(put, putOf(MIB));
+          expect(port.warnings).toMatchObject([{ reason: expect.stringContaining('others need its memory') }]);
+        },
+        { timeout: 20_000 },
+      );
+      expect(await other.call(put, putOf(10))).toBe('ok');
+    });
+  });
+
+  it.each(TRANSPORTS.filter((one) => one !== 'WebSocket'))(
+    'a busy budget refuses a large request over %s, and serves a small one',
+    async (transport) => {
+      const { port, calls, settle } = await busyPort(way);
+      const client = clientOf(transport, port.url);
+      const before = calls.length;
+      expect([await client.call(put, putOf(MIB)), calls.length]).toEqual([MEMORY_REFUSAL.text, before]);
+      expect(await client.call(put, putOf(1000))).toBe('ok');
+      settle();
+      await until(() => expect(port.memory.usedBytes).toBeLessThan(MIB));
+      expect(await client.call(put, putOf(MIB))).toBe('ok');
+    },
+  );
+
+  it('a request is refused at its stated length', async () => {
+    const { port } = await busyPort(way);
+    const session = connectHttp2(port.url);
+    onTestFinished(() => session.destroy());
+    const stream = openCall(session, put);
+    stream.write(encodeGrpcMessage(PutRequest, putOf(MIB)).subarray(0, 10));
+    expect((await answerOf(stream)).trailers['grpc-status']).toBe('14');
+    const socket = rawSocket(
+      port.url,
+      `POST /v3/kv/put HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: ${MIB}\r\n\r\n{`,
+    );
+    expect(String(await once(socket, 'data'))).toContain('HTTP/1.1 503');
+  });
+
+  it('answers that a client asks for at once and does not read stay within the budget', async () => {
+    const port = await openWay(way, newStore().target, { memory: { bytes: BUDGET.bytes } });
+    const blind = connectHttp2(port.url, { settings: { initialWindowSize: 0 } }).on('error', () => undefined);
+    onTestFinished(() => blind.destroy());
+    let most = 0;
+    const heads = Array.from({ length: 200 }, async () => {
+      const stream = openCall(blind, range).end(encodeGrpcMessage(RangeRequest, RangeRequest.create()));
+      const [head] = (await once(stream, 'response')) as [IncomingHttpHeaders];
+      most = Math.max(most, port.memory.usedBytes);
+      return head['grpc-status'];
+    });
+    const accepted = (await Promise.all(heads)).filter((status) => status !== '14').length;
+    expect(most).toBeLessThan(BUDGET.bytes);
+    if (way === 'serving') expect(accepted * 400_000).toBeLessThan(BUDGET.bytes);
+    expect(await clientOf('gRPC', port.url).call(range, RangeRequest.create())).toBe('ok');
+  });
+
+  it('a stream of the JSON gateway over WebSocket has memory, and sends a streamed list', async () => {
+    const { target, calls } = newStore();
+    const port = await openWay(way, target, { memory: BUDGET });
+    const socket = new WebSocket(`${port.url}/v3/watch`);
+    expect(watchResponseIn(String((await once(socket, 'message'))[0])).events).toHaveLength(Events.count);
+    expect(calls[0]?.memory?.keep(1)).toBe(true);
+    socket.terminate();
+    await until(() => expect(port.memory.usedBytes).toBe(0));
+  });
+});
+
+it('a large WebSocket message waits for a busy budget, and a small one does not', async () => {
+  const { port, calls, settle } = await busyPort('serving');
+  const [served, usedBytes] = [calls.length, port.memory.usedBytes];
+  const large = clientOf('WebSocket', port.url).call(put, putOf(MIB));
+  await until(() => expect(port.memory.usedBytes).toBeGreaterThan(usedBytes + 100_000));
+  expect([await clientOf('WebSocket', port.url).call(put, putOf(1000)), calls.length]).toEqual(['ok', served + 1]);
+  settle();
+  expect(await large).toBe('ok');
+});
+
+it('WebSocket messages that have no memory to wait in lose their connection, with the reason', async () => {
+  const { port, settle } = await busyPort('serving');
+  const calls = Array.from({ length: 70 }, () => clientOf('WebSocket', port.url).call(put, putOf(200_000)));
+  expect(await Promise.race(calls)).toContain(`1013 ${MEMORY_REFUSAL.text}`);
+  settle();
+  expect(await Promise.all(calls)).toContain('ok');
+});
+
+it.each(TRANSPORTS)(
+  'a request over %s stays counted until its handler settles, although its client has gone',
+  async (transport) => {
+    const { target, calls, settle } = newStore();
+    const port = await openWay('serving', target, { memory: BUDGET });
+    const client = clientOf(transport, port.url);
+    client.call(put, putOf(MIB, 'held')).catch(() => undefined);
+    await until(() => expect(calls).toHaveLength(1));
+    client.close();
+    await until(() => expect(calls[0]?.signal?.aborted).toBe(true));
+    expect(port.memory.usedBytes).toBeGreaterThan(2 * MIB);
+    settle();
+    await until(() => expect(port.memory.usedBytes).toBe(0));
+  },
+);
+
+it('a short request that is large once it is unpacked or decoded counts as large', async () => {
+  const { port } = await busyPort('serving');
+  const success = Array<RequestOp>(2000).fill(RequestOp.create());
+  for (const transport of TRANSPORTS) {
+    expect(await clientOf(transport, port.url).call(txn, TxnRequest.create({ success }))).toBe(MEMORY_REFUSAL.text);
+  }
+  const session = connectHttp2(port.url);
+  onTestFinished(() => session.destroy());
+  const packed = gzipSync(PutRequest.encode(putOf(MIB)));
+  const prefix = Buffer.of(1, 0, 0, packed.length >> 8, packed.length);
+  const stream = openCall(session, put, { 'grpc-encoding': 'gzip' }).end(Buffer.concat([prefix, packed]));
+  expect((await answerOf(stream)).trailers['grpc-status']).toBe('14');
+});
+
+it('pipelined requests return their memory when their connection closes', async () => {
+  const { target, calls } = newStore();
+  const port = await openWay('serving', target, { memory: BUDGET });
+  const post = (path: string): string => `POST /v3/${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 2\r\n\r\n{}`;
+  const socket = rawSocket(port.url, ['watch', 'kv/range', 'watch', 'kv/put'].map(post).join(''));
+  await until(() => expect(calls).toHaveLength(4));
   socket.destroy();
-  await turn();
-  expect(budget.usedBytes).toBeGreaterThan(2 * MIB);
-  call.release();
-  call.give(MIB);
-  call.keep(-99);
-  expect([call.take(1), budget.usedBytes]).toEqual([false, 0]);
-});
-
-it('large requests and answers leave room for a small call', () => {
-  fillAnswers();
-  while (newCall().holdRequest(MIB));
-  expect(newCall().holdRequest(MIB)).toBe(false);
-  const small = newCall();
-  expect([small.open(put), small.holdRequest(8000), small.take(8000), small.take(MIB)]).toEqual([
-    true,
-    true,
-    true,
-    false,
-  ]);
-});
-
-it('one connection leaves memory for the others', () => {
-  const connection = budget.accept(newSocket());
-  while (newCall(connection).holdRequest(MIB));
-  while (newCall(connection).take(MIB));
-  while (newCall(connection).open(put));
-  expect([newCall().open(put), newCall().holdRequest(MIB), newCall().take(MIB)]).toEqual([true, true, true]);
-});
-
-it('the largest answer fits beside any requests and watches', () => {
-  for (const call of [newCall(), newCall()]) {
-    while (newCall(call.connection).holdRequest(MIB));
-    while (call.keep(MIB));
-  }
-  const call = newCall();
-  expect([call.maxBytes, call.take(call.maxBytes)]).toEqual([44 * MIB, true]);
-});
-
-it('an answer is counted once, and is dropped only if nobody counted it', () => {
-  const counted = newCall();
-  counted.take(MIB);
-  fillAnswers()[0]?.connection.queue(MIB);
-  const before = budget.usedBytes;
-  counted.coverAnswer(MIB + 5, () => false);
-  expect(budget.usedBytes).toBe(before + 5);
-  expect(() => newCall().coverAnswer(MIB, () => false)).toThrow(expect.objectContaining({ outcome: 'unknown' }));
-  expect(() => newCall().coverAnswer(MIB, () => true)).toThrow(expect.objectContaining({ outcome: 'not-applied' }));
-  expect(budget.refusals).toBe(2);
-});
-
-describe('waiters', () => {
-  it('are served in order, so smaller ones do not starve a large one', async () => {
-    const [holder] = fillAnswers();
-    const served: string[] = [];
-    void newCall()
-      .wait(30 * MIB)
-      .then(() => served.push('large'));
-    void newCall()
-      .wait(MIB)
-      .then(() => served.push('smaller'));
-    holder?.give(10 * MIB);
-    await turn();
-    expect([served, newCall().take(MIB)]).toEqual([[], false]);
-    holder?.release();
-    await turn();
-    expect(served).toEqual(['large', 'smaller']);
-  });
-
-  it('pass one that only its own connection blocks', async () => {
-    const greedy = newCall();
-    greedy.take(greedy.maxBytes);
-    const blocked = vi.fn();
-    void newCall(greedy.connection)
-      .wait(20 * MIB)
-      .then(blocked);
-    await newCall().wait(MIB);
-    expect(blocked).not.toHaveBeenCalled();
-    greedy.release();
-    await turn();
-    expect(blocked).toHaveBeenCalled();
-  });
-
-  it('leave when their call ends', async () => {
-    fillAnswers()[0]?.give(2 * MIB);
-    const gone = newCall();
-    const waits = [gone.wait(30 * MIB), newCall().wait(MIB)];
-    gone.abandon();
-    expect(await Promise.allSettled(waits)).toMatchObject([
-      { reason: { outcome: 'not-applied' } },
-      { status: 'fulfilled' },
-    ]);
-  });
-
-  it('are refused what can never fit', async () => {
-    await expect(newCall().wait(45 * MIB)).rejects.toThrow('one call may hold 46137344');
-  });
-});
-
-describe('a connection that holds bytes', () => {
-  function holding(): Duplex {
-    const socket = newSocket();
-    budget.accept(socket).queue(20 * MIB);
-    return socket;
-  }
-
-  it('is left alone while nobody needs them', async () => {
-    const socket = holding();
-    await pass(60, () => newCall().take(1000));
-    expect(socket.destroyed).toBe(false);
-  });
-
-  it('is closed after 5 seconds without progress while another waits, and a slow one is not', async () => {
-    const stalled = holding();
-    const slow = newSocket();
-    const slowMemory = budget.accept(slow);
-    slowMemory.queue(20 * MIB);
-    const waited = newCall().wait(40 * MIB);
-    await pass(4, () => slowMemory.queue(-100));
-    expect(stalled.destroyed).toBe(false);
-    await pass(2, () => slowMemory.queue(-100));
-    await waited;
-    expect([stalled.destroyed, slow.destroyed]).toEqual([true, false]);
-    expect(warnings).toMatchObject([{ reason: expect.stringContaining('others need its memory') }]);
-  });
-
-  it('is closed if its request stops arriving while others are refused', async () => {
-    const sockets = [newSocket(), newSocket()];
-    const [, slow] = sockets
-      .map((socket) => new Arrival(newCall(budget.accept(socket))))
-      .filter((one) => one.needs(22 * MIB));
-    await pass(6, () => {
-      slow?.needs(22 * MIB);
-      newCall().holdRequest(MIB);
-    });
-    expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, false]);
-  });
-
-  it('is closed at once, the oldest first, if unsent bytes exceed the whole budget', () => {
-    const sockets = Array.from({ length: 5 }, () => {
-      vi.advanceTimersByTime(1);
-      return holding();
-    });
-    expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, true, false, false, false]);
-  });
-});
-
-describe('what stays while clients are idle', () => {
-  const opens = (method: object, connection?: ConnectionMemory): boolean =>
-    newCall(connection).open(method as MethodDescriptor);
-
-  it('has room for 40,000 watches on one connection', () => {
-    const call = newCall();
-    for (let watches = 0; watches < 40_000; watches += 1) call.keep(1250);
-    expect(budget.usedBytes).toBe(CONNECTION_BYTES + 40_000 * 1250);
-  });
-
-  it('includes lock waiters, which lock out neither a new connection nor the call that releases the lock', () => {
-    for (const connection of [budget.accept(newSocket()), budget.accept(newSocket())]) {
-      while (opens(LockService.methods.lock, connection));
-    }
-    expect([opens(WatchService.methods.watch), opens(LockService.methods.unlock)]).toEqual([false, true]);
-  });
-
-  it('has room for 10,000 connections; one beyond the limit may only renew leases, for 5 seconds', async () => {
-    let count = 0;
-    while (!budget.accept(newSocket()).isSurplus) count += 1;
-    expect(count).toBeGreaterThan(10_000);
-    const socket = newSocket();
-    const surplus = budget.accept(socket);
-    expect([opens(put, surplus), opens(LeaseService.methods.leaseKeepAlive, surplus)]).toEqual([false, true]);
-    await pass(5);
-    expect(socket.destroyed).toBe(true);
-  });
+  await until(() => expect(port.memory.usedBytes).toBe(0));
 });

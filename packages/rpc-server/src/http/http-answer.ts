@@ -46,7 +46,8 @@ export async function writePieces(
 ): Promise<void> {
   for await (const piece of scheduled(requester, pieces, memory)) {
     if (response.destroyed) return;
-    const hasRoom = response.write(piece);
+    // A socket would keep a string, and its own copy as well.
+    const hasRoom = response.write(Buffer.from(piece));
     countUnsent(response, memory);
     if (!hasRoom) await writable(response);
   }

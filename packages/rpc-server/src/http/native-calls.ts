@@ -118,8 +118,8 @@ export class NativeCalls implements ServerHandler {
     const { from } = this.#deps;
     try {
       for await (const _ of scheduled(from, pieces.measure())) if (call.done) return;
-      if (pieces.streamedBytes > 0) await holdFrame(memory, pieces.bytes);
-      else memory.coverAnswer(pieces.bytes, () => isReadOnly);
+      memory.coverAnswer(pieces.bytes - pieces.streamedBytes, () => isReadOnly);
+      await memory.awaitPiece(pieces.bytes);
       const answer = call.reserve(pieces.bytes);
       if (answer !== null && (await assemble(answer.body, pieces, from, call))) call.respondReserved(answer);
     } finally {
@@ -198,10 +198,11 @@ class StreamAnswers implements StreamSink, MessageSender {
     const memory = this.#memory;
     const { from } = this.#deps;
     const pieces = new AnswerPieces(stream.method.output, message);
-    let added = 0;
+    let covered = 0;
     try {
       for await (const _ of scheduled(from, pieces.measure())) if (stream.done) return false;
-      added = pieces.streamedBytes > 0 ? await holdFrame(memory, pieces.bytes) : memory.cover(pieces.bytes);
+      covered = memory.cover(pieces.bytes - pieces.streamedBytes);
+      await memory.awaitPiece(pieces.bytes);
       const body = Buffer.allocUnsafeSlow(pieces.bytes);
       return (await assemble(body, pieces, from, stream)) && this.#sendBytes(body);
     } catch (error) {
@@ -209,7 +210,8 @@ class StreamAnswers implements StreamSink, MessageSender {
       stream.fail(toRpcError(error));
       return false;
     } finally {
-      memory.give(added);
+      memory.give(covered);
+      memory.dropPiece();
       pieces.close();
     }
   }
@@ -247,17 +249,6 @@ class StreamAnswers implements StreamSink, MessageSender {
     if (this.#queuedBytes > 0) this.#memory.connection.queue(-this.#queuedBytes);
     this.#queuedBytes = 0;
   }
-}
-
-/** Raises what the call holds to the length of a frame. Resolves with the bytes that it has added. */
-async function holdFrame(memory: CallAccount, bytes: number): Promise<number> {
-  const held = memory.answerBytes;
-  if (bytes <= held) return 0;
-  if (!memory.take(bytes - held)) {
-    memory.give(held);
-    await memory.wait(bytes);
-  }
-  return bytes - held;
 }
 
 /** Other work runs between the pieces. Resolves with false if the call has ended. */

@@ -34,7 +34,8 @@ export function countUnsent(response: ServerResponse, { connection }: CallAccoun
   const waiting = response.socket === null ? pipelined.get(response.req.socket) : undefined;
   const counted = waiting?.get(response);
   if (counted === undefined) {
-    connection.measure();
+    // Node passes the chunks of a response to its socket at the end of the tick.
+    process.nextTick(() => connection.measure());
     return;
   }
   waiting?.set(response, response.writableLength);

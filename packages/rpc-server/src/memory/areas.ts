@@ -25,7 +25,9 @@ export const GUARANTEED: Readonly<AreaBytes> = [1 / 8, 3 / 8, 9 / 16, 1 / 8, 3 /
 /** What an area can have at most. */
 export const MOST: Readonly<AreaBytes> = [1 / 8, 1 / 2, 3 / 4, 1 / 8, 3 / 4];
 /** What one connection can have of an area. For calls, it is less than the guarantee, which leaves some to others. */
-export const SHARE: Readonly<AreaBytes> = [1 / 16, 1 / 4, 1 / 2, 1 / 4, 9 / 16];
+export const SHARE: Readonly<AreaBytes> = [1 / 16, 1 / 4, 17 / 32, 1 / 4, 9 / 16];
+/** The largest answer. It fits into the share of a connection that has a few streams stalled. */
+export const LARGEST_ANSWER = 1 / 2;
 
 /** How full `Area.kept` may get by each of its users. So watches lock out no connection, and those no lease renewal. */
 export const KeptUpTo = { calls: 5 / 8, connections: 11 / 16, renewals: 3 / 4 } as const;

@@ -10,7 +10,7 @@ import {
   StatusCode,
 } from '@understudy/protocol';
 import type { CallMemory } from '../calls/call-memory.js';
-import { Area, GUARANTEED, KeptUpTo, SHARE } from './areas.js';
+import { Area, KeptUpTo, LARGEST_ANSWER, SHARE } from './areas.js';
 import type { ConnectionMemory } from './connection-memory.js';
 import { CALL_BYTES, SMALL_BYTES } from './costs.js';
 
@@ -94,7 +94,7 @@ export class CallAccount implements CallMemory {
   // ---- the answer ----
 
   get maxBytes(): number {
-    return Math.floor(SHARE[Area.answers] * this.connection.budget.bytes);
+    return Math.floor(LARGEST_ANSWER * this.connection.budget.bytes);
   }
 
   /** What the call holds for answers and events. */
@@ -112,11 +112,7 @@ export class CallAccount implements CallMemory {
   }
 
   async wait(bytes: number): Promise<void> {
-    if (bytes > this.maxBytes) {
-      const text = `understudy: the answer would take ${bytes} bytes, and one call may hold ${this.maxBytes}; ask for it in parts`;
-      this.connection.budget.refusals += 1;
-      throw new RpcError(StatusCode.RESOURCE_EXHAUSTED, text, { outcome: 'not-applied' });
-    }
+    this.#checkSize(bytes);
     if (this.#isAbandoned || !this.take(bytes)) await this.#wait(Area.answers, bytes);
   }
 
@@ -149,10 +145,13 @@ export class CallAccount implements CallMemory {
     this.cover(bytes);
   }
 
-  /** Sets memory aside for the next piece of a long answer. Rejects if the call ends first. */
-  async awaitPiece(): Promise<void> {
+  /**
+   * Sets memory aside for the next piece of a long answer, or for a whole frame. The call may go on holding its answer,
+   * since this memory depends only on clients that read. Rejects if the call ends first, or the frame can never fit.
+   */
+  async awaitPiece(bytes = Math.min(PIECE_BYTES, this.maxBytes)): Promise<void> {
     const { connection } = this;
-    const bytes = Math.min(PIECE_BYTES, Math.floor((GUARANTEED[Area.unsent] * connection.budget.bytes) / 2));
+    this.#checkSize(bytes);
     if (!this.#isAbandoned && connection.budget.admits(connection, Area.unsent, bytes, false)) {
       this.#add(Area.unsent, bytes);
     } else await this.#wait(Area.unsent, bytes);
@@ -185,6 +184,13 @@ export class CallAccount implements CallMemory {
     this.dropPiece();
     this.give(this.answerBytes);
     if (this.#kept > 0) this.#add(Area.kept, -this.#kept);
+  }
+
+  #checkSize(bytes: number): void {
+    if (bytes <= this.maxBytes) return;
+    const text = `understudy: the answer would take ${bytes} bytes, and one call may hold ${this.maxBytes}; ask for it in parts`;
+    this.connection.budget.refusals += 1;
+    throw new RpcError(StatusCode.RESOURCE_EXHAUSTED, text, { outcome: 'not-applied' });
   }
 
   #keep(bytes: number, upTo: number): boolean {

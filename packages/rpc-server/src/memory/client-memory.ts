@@ -1,29 +1,10 @@
-/**
- * One memory budget for all clients of a process: their connections, requests and answers, on every transport.
- * `areas.ts` has its limits. What does not fit waits or is refused. While memory is short, stalled connections are closed.
- */
+/** The memory budget as a program sees it, and the way from a socket to its part of the budget. */
 import type { Duplex } from 'node:stream';
-import { RpcError, type RpcStatus } from '@understudy/protocol';
-import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
-import { AbuseLog } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
-import { Area, type AreaBytes, GUARANTEED, KeptUpTo, MOST, SHARE, usedOf } from './areas.js';
-import { ConnectionMemory } from './connection-memory.js';
-import { CONNECTION_BYTES } from './costs.js';
-import { type Shortage, type Waiter, WaitQueue } from './wait-queue.js';
+import { Budget } from './budget.js';
+import type { ConnectionMemory } from './connection-memory.js';
 
-const MIB = 1024 * 1024;
-const DEFAULT_BYTES = 512 * MIB;
-const STALL_MS = 5000;
-/** How often stalled connections are looked for, as a part of the time that they may stall. */
-const SWEEPS_PER_STALL = 10;
-/** Connections beyond the limit are accepted, so that probes are answered and other clients learn the reason. */
-const MAX_SURPLUS_CONNECTIONS = 256;
-const DROPPED: RpcStatus = {
-  ...MEMORY_REFUSAL,
-  text: 'understudy: the answer is dropped: the memory budget for clients is used up',
-  outcome: 'unknown',
-};
+const DEFAULT_BYTES = 512 * 1024 * 1024;
 
 export interface ClientMemoryOptions {
   /** The size of the budget. It should be at least 16 times the longest request. */
@@ -35,205 +16,46 @@ export interface ClientMemoryOptions {
 const connections = new WeakMap<Duplex, ConnectionMemory>();
 let fallback: ClientMemory | undefined;
 
-/** A socket that no budget has accepted belongs to a default one, which all such sockets of the process share. */
-export function memoryOf(socket: Duplex): ConnectionMemory {
-  const known = connections.get(socket);
-  if (known !== undefined) return known;
-  fallback ??= new ClientMemory({}, { bytes: DEFAULT_BYTES });
-  return fallback.accept(socket);
+/** One memory budget for the connections, requests and answers of all clients of a process. */
+export class ClientMemory {
+  readonly #budget: Budget;
+
+  /** `logger` gets the reason why a connection is closed. */
+  constructor(deps: { readonly logger?: Logger }, options: ClientMemoryOptions) {
+    this.#budget = new Budget(deps, options);
+  }
+
+  /** The size of the budget. */
+  get bytes(): number {
+    return this.#budget.bytes;
+  }
+
+  /** What is counted now. It can reach twice `bytes`. */
+  get usedBytes(): number {
+    return this.#budget.usedBytes;
+  }
+
+  /** Calls that were refused, and answers that were dropped. */
+  get refusals(): number {
+    return this.#budget.refusals;
+  }
+
+  /** Connections that were closed to free memory. */
+  get closedConnections(): number {
+    return this.#budget.closedConnections;
+  }
+
+  /** Counts a new connection and its calls, until its socket closes. `ClientPort` does this for its own. */
+  accept(socket: Duplex): void {
+    connections.set(socket, this.#budget.accept(socket));
+  }
 }
 
-export class ClientMemory {
-  readonly bytes: number;
-  /** Calls that were refused, and answers that were dropped. */
-  refusals = 0;
-  /** Connections that were closed to free memory. */
-  closedConnections = 0;
-  readonly logger: Logger | undefined;
-  readonly #stallMs: number;
-  readonly #log: AbuseLog | undefined;
-  readonly #used: AreaBytes = [0, 0, 0, 0, 0];
-  /** The sum of `#used`. */
-  #total = 0;
-  readonly #queues: readonly WaitQueue[];
-  #waiters = 0;
-  #isServing = false;
-  /** The connections whose memory returns only if their clients read or send. */
-  readonly #holders = new Set<ConnectionMemory>();
-  /** Oldest first. */
-  readonly #surplus = new Set<ConnectionMemory>();
-  /** Set while memory is short. */
-  #sweep: NodeJS.Timeout | undefined;
-  /** Whether anybody has lacked memory since the last sweep. */
-  #wasShort = false;
-
-  constructor(deps: { readonly logger?: Logger }, options: ClientMemoryOptions) {
-    this.bytes = options.bytes;
-    this.logger = deps.logger;
-    this.#stallMs = options.stallMs ?? STALL_MS;
-    this.#log = deps.logger && new AbuseLog(deps.logger, 'closed the connection of a client for lack of memory');
-    this.#queues = Object.values(Area).map(
-      (area) => new WaitQueue(({ connection, bytes }) => this.#shortage(connection, area, bytes)),
-    );
+/** A socket that no budget has accepted belongs to a default one, which all such sockets of the process share. */
+export function memoryOf(socket: Duplex): ConnectionMemory {
+  if (!connections.has(socket)) {
+    fallback ??= new ClientMemory({}, { bytes: DEFAULT_BYTES });
+    fallback.accept(socket);
   }
-
-  get usedBytes(): number {
-    this.#measureAll();
-    return this.#total;
-  }
-
-  // ---- for the transports ----
-
-  /** Counts a new connection until its socket closes. */
-  accept(socket: Duplex): ConnectionMemory {
-    const connection = new ConnectionMemory(this, socket, !this.mayKeep(CONNECTION_BYTES, KeptUpTo.connections));
-    connections.set(socket, connection);
-    if (connection.isSurplus) this.#tolerate(connection, socket);
-    return connection;
-  }
-
-  #tolerate(connection: ConnectionMemory, socket: Duplex): void {
-    const close = (surplus: ConnectionMemory): void => {
-      if (this.#surplus.delete(surplus)) this.#close(surplus, 'there are too many connections');
-    };
-    const timer = setTimeout(close, this.#stallMs, connection);
-    socket.once('close', () => {
-      clearTimeout(timer);
-      this.#surplus.delete(connection);
-    });
-    this.#surplus.add(connection);
-    if (this.#surplus.size > MAX_SURPLUS_CONNECTIONS) close(this.#surplus.values().next().value as ConnectionMemory);
-  }
-
-  mayKeep(bytes: number, upTo: number): boolean {
-    return this.#used[Area.kept] + bytes <= upTo * this.bytes;
-  }
-
-  /** Whether the bytes fit now. Unless `mayPass`, they do not while others wait for the area. */
-  admits(connection: ConnectionMemory, area: Area, bytes: number, mayPass: boolean): boolean {
-    let shortage = this.#shortage(connection, area, bytes);
-    // A full reserve is no shortage yet: the call may use another area.
-    if (area === Area.small) return shortage === null;
-    if (shortage !== null && this.#sweep === undefined) {
-      if (shortage === 'budget') this.#measureAll();
-      else connection.refresh();
-      shortage = this.#shortage(connection, area, bytes);
-    }
-    if (shortage === 'budget') this.#sweepSoon();
-    const queue = this.#queue(area);
-    return shortage === null && (mayPass || this.#waiters === 0 || !(queue.isBlocked || queue.has(connection)));
-  }
-
-  #shortage(connection: ConnectionMemory, area: Area, bytes: number): Shortage {
-    if (usedOf(connection.used, area) + bytes > SHARE[area] * this.bytes) return 'share';
-    return this.#fits(area, bytes) || (area === Area.unsent && this.#fits(Area.answers, bytes)) ? null : 'budget';
-  }
-
-  #fits(area: Area, bytes: number): boolean {
-    const part = (usedOf(this.#used, area) + bytes) / this.bytes;
-    return part <= GUARANTEED[area] || (part <= MOST[area] && this.#total + bytes <= this.bytes);
-  }
-
-  /** Counts bytes, whether or not they fit. A negative number returns them. */
-  add(connection: ConnectionMemory, area: Area, bytes: number): void {
-    connection.used[area] += bytes;
-    this.#used[area] += bytes;
-    this.#total += bytes;
-    if (bytes < 0 && this.#waiters > 0) this.#serveSoon();
-  }
-
-  /** Counts a refusal, and returns the error for it. */
-  refusal(outcome: 'not-applied' | 'unknown' = 'not-applied'): RpcError {
-    this.refusals += 1;
-    return RpcError.from(outcome === 'unknown' ? DROPPED : MEMORY_REFUSAL);
-  }
-
-  // ---- waiting ----
-
-  /** Returns a function that ends the wait without a grant. */
-  enqueue(area: Area, waiter: Waiter): () => void {
-    const queue = this.#queue(area);
-    const counted: Waiter = {
-      ...waiter,
-      grant: () => {
-        this.#waiters -= 1;
-        waiter.grant();
-      },
-    };
-    queue.add(counted);
-    this.#waiters += 1;
-    this.#sweepSoon(false);
-    return () => {
-      queue.delete(counted);
-      this.#waiters -= 1;
-      this.#serveSoon();
-    };
-  }
-
-  #queue(area: Area): WaitQueue {
-    return this.#queues[area] as WaitQueue;
-  }
-
-  /** Not at once: whoever returns memory may be about to move it to another area. */
-  #serveSoon(): void {
-    if (this.#isServing) return;
-    this.#isServing = true;
-    queueMicrotask(() => {
-      this.#isServing = false;
-      for (const queue of this.#queues) queue.serve();
-    });
-  }
-
-  // ---- stalled connections ----
-
-  setHolder(connection: ConnectionMemory, isHolder: boolean): void {
-    if (isHolder) this.#holders.add(connection);
-    else this.#holders.delete(connection);
-  }
-
-  /**
-   * Small messages and forwarded data reach a connection without asking. If they alone exceed the budget, there is no
-   * time to wait for a stall: the connections with the oldest progress are closed.
-   */
-  limitUnsent(): void {
-    if (this.#used[Area.unsent] <= this.bytes) return;
-    this.#measureAll();
-    for (const connection of [...this.#holders].sort((a, b) => a.progressMs - b.progressMs)) {
-      if (this.#used[Area.unsent] <= MOST[Area.answers] * this.bytes) return;
-      if (connection.unsentBytes > 0) this.#close(connection, 'unread answers fill the memory for clients');
-    }
-  }
-
-  #sweepSoon(isShort = true): void {
-    this.#wasShort ||= isShort;
-    // If this process was blocked, progress may have arrived already: the sockets are served first.
-    this.#sweep ??= setTimeout(
-      () => setImmediate(() => this.#closeStalled()),
-      this.#stallMs / SWEEPS_PER_STALL,
-    ).unref();
-  }
-
-  #closeStalled(): void {
-    const isShort = this.#wasShort || this.#queues.some(({ isBlocked }) => isBlocked);
-    this.#sweep = undefined;
-    this.#wasShort = false;
-    this.#measureAll();
-    const limitMs = performance.now() - this.#stallMs;
-    for (const connection of this.#holders) {
-      if (!isShort || connection.progressMs > limitMs) continue;
-      this.#close(connection, `it has neither read nor sent for ${this.#stallMs} ms, and others need its memory`);
-    }
-    if (this.#waiters > 0) this.#sweepSoon(false);
-  }
-
-  /** A socket does not report every byte that leaves it. */
-  #measureAll(): void {
-    for (const connection of this.#holders) connection.refresh();
-  }
-
-  #close(connection: ConnectionMemory, reason: string): void {
-    this.closedConnections += 1;
-    this.#log?.log(connection.client, reason);
-    connection.destroy();
-  }
+  return connections.get(socket) as ConnectionMemory;
 }

@@ -3,11 +3,11 @@ import type { Duplex } from 'node:stream';
 import { addressOf } from '../calls/abuse-log.js';
 import { writeQueueOf } from '../node/private-fields.js';
 import { Area, type AreaBytes, SHARE } from './areas.js';
-import type { ClientMemory } from './client-memory.js';
+import type { Budget } from './budget.js';
 import { CONNECTION_BYTES } from './costs.js';
 
 export class ConnectionMemory {
-  readonly budget: ClientMemory;
+  readonly budget: Budget;
   /** The connection is beyond the limit of connections. It gets only probes and lease renewals, and is closed soon. */
   readonly isSurplus: boolean;
   /** Includes what its calls hold, which may outlast it. Only the budget changes it. */
@@ -26,7 +26,7 @@ export class ConnectionMemory {
   #isHolder = false;
   #isClosed = false;
 
-  constructor(budget: ClientMemory, socket: Duplex, isSurplus: boolean) {
+  constructor(budget: Budget, socket: Duplex, isSurplus: boolean) {
     this.budget = budget;
     this.isSurplus = isSurplus;
     this.#socket = socket;
@@ -50,7 +50,7 @@ export class ConnectionMemory {
     this.measure();
   }
 
-  /** To be called after a write to the socket. It may close connections, also this one. */
+  /** To be called after a write to the socket. */
   measure(): void {
     if (this.refresh() > 0) this.budget.limitUnsent();
   }

@@ -102,7 +102,7 @@ export class ClientPort {
     this.#probes = this.#starting;
     this.#timeouts = timeouts;
     this.#handlers = {
-      onConnection: (socket) => void (memory?.accept(socket) ?? memoryOf(socket)),
+      onConnection: (socket) => (memory === undefined ? memoryOf(socket) : memory.accept(socket)),
       onRequest: (request, response) => this.#request(request, response),
       onUpgrade: (request, socket, head) => {
         if (this.#backend === null) closeWith(socket, rawHttpResponse('503 Service Unavailable', this.#waitsFor));
