@@ -24,6 +24,8 @@ import { scheduled } from '../memory/scheduled-pieces.js';
 
 /** A request that is a small part of a longer frame is copied, so that it does not keep the frame in memory. */
 const MAX_SHARED_FRAME_BYTES = 128 * 1024;
+/** A stream flushes its session after so much: only then are the bytes counted, and a full socket is noticed. */
+const MAX_UNFLUSHED_BYTES = 128 * 1024;
 
 /** The same for all calls of a connection. */
 export type Origin = Pick<Call, 'client' | 'forwardedBy'> & CertificateLogin;
@@ -166,6 +168,7 @@ class StreamAnswers implements StreamSink, MessageSender {
   readonly #order: MessageOrder;
   /** What was sent since the stream was last writable. It waits in the session, or its sender waits with more. */
   #queuedBytes = 0;
+  #unflushedBytes = 0;
 
   constructor(deps: NativeCallsDeps, stream: ServerStream, memory: CallAccount, onDefect: (error: unknown) => void) {
     this.#deps = deps;
@@ -236,7 +239,11 @@ class StreamAnswers implements StreamSink, MessageSender {
   }
 
   #sent(hasRoom: boolean, bytes: number): boolean {
-    if (bytes > SMALL_BYTES) this.#deps.flush();
+    this.#unflushedBytes += bytes;
+    if (this.#unflushedBytes > MAX_UNFLUSHED_BYTES) {
+      this.#unflushedBytes = 0;
+      this.#deps.flush();
+    }
     if (hasRoom || this.#stream.done) return hasRoom;
     // A message that has left for the socket is counted there. A small part stands for the stream that stalls.
     const queued = this.#queuedBytes === 0 ? Math.min(bytes, SMALL_BYTES) + 1 : bytes;
