@@ -3,7 +3,7 @@ import type { Memory } from '@understudy/mvcc';
 import { ClientMemory } from '@understudy/rpc-server';
 import type { Logger } from '../telemetry/logger.js';
 
-/** With this many times the longest request, four of them are served at once. */
+/** With this many times the longest request, a few of them fit. */
 const LEAST_REQUESTS = 16;
 /** Even with a low `--max-request-bytes`, there is room for answers and for a thousand connections. */
 const LEAST_BYTES = 24 * 1024 * 1024;

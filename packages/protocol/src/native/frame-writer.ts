@@ -33,7 +33,8 @@ const MAX_ENVELOPE_BYTES = 1 + 5 + 5;
 const CUT_BYTES = 1024 * 1024;
 
 export class FrameWriter {
-  private readonly arena = new WireWriter(64 * 1024);
+  // A server may have thousands of quiet connections.
+  private readonly arena = new WireWriter(64 * 1024, 2 * 1024);
   private finished: Uint8Array[] = [];
   private finishedBytes = 0;
   private maxFrameBytes: number;

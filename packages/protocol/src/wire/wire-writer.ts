@@ -4,6 +4,8 @@ import { clampInt64, clampUint64, highHalf, highHalfOfLast, lowHalf, lowHalfOfBi
 import { utf8Length, writeUtf8 } from './utf8.js';
 
 const SLAB_BYTES = 16 * 1024;
+/** Between its two limits, a new slab has room for this many writes like the present one. */
+const WRITES_PER_SLAB = 8;
 
 export class WireWriter {
   // start <= pos <= buf.length; bytes below start were taken and belong to others
@@ -11,11 +13,16 @@ export class WireWriter {
   private start = 0;
   private pos = 0;
   private readonly slabBytes: number;
+  private readonly leastSlabBytes: number;
 
-  /** @param slabBytes bytes allocated at once; the result of `take` keeps its whole slab in memory */
-  constructor(slabBytes: number = SLAB_BYTES) {
+  /**
+   * @param slabBytes bytes allocated at once; the result of `take` keeps its whole slab in memory
+   * @param leastSlabBytes if it is less, slabs stay this small while little is written between two takes
+   */
+  constructor(slabBytes: number = SLAB_BYTES, leastSlabBytes: number = slabBytes) {
     this.slabBytes = slabBytes;
-    this.buf = allocate(slabBytes);
+    this.leastSlabBytes = leastSlabBytes;
+    this.buf = allocate(leastSlabBytes);
   }
 
   /** Bytes written since the last `take`. */
@@ -31,8 +38,9 @@ export class WireWriter {
   private grow(count: number): void {
     const written = this.pos - this.start;
     const needed = written + count;
+    const slabBytes = Math.max(this.leastSlabBytes, Math.min(this.slabBytes, WRITES_PER_SLAB * needed));
     // Doubling what is already written keeps copying linear; a fresh message larger than a slab gets exactly its size.
-    const next = allocate(Math.max(this.slabBytes, written === 0 ? needed : needed * 2));
+    const next = allocate(Math.max(slabBytes, written === 0 ? needed : needed * 2));
     next.set(this.buf.subarray(this.start, this.pos));
     this.buf = next;
     this.start = 0;

@@ -8,13 +8,15 @@ import { WireWriter } from '@understudy/protocol';
 import { FRAME_HEADER_BYTES, FrameType, MAX_FRAME_BYTES, writeFrameHeader } from './http2-frames.js';
 
 const SLAB_BYTES = 64 * 1024;
+/** A server may have thousands of quiet connections. */
+const LEAST_SLAB_BYTES = 2 * 1024;
 /** Data up to this length is copied, so that the sender may reuse its memory. */
 export const MAX_COPIED_BYTES = 8 * 1024;
 const MAX_UNCOPIED_BYTES = 256 * 1024;
 
 export class FrameBuffer {
   /** For whole frames, other than those of `data`. */
-  readonly writer = new WireWriter(SLAB_BYTES);
+  readonly writer = new WireWriter(SLAB_BYTES, LEAST_SLAB_BYTES);
   /** What leaves before the bytes of the writer: long pieces, each behind what was written before it. */
   #before: Uint8Array[] = [];
   #uncopiedBytes = 0;
