@@ -1,9 +1,11 @@
 // The gRPC transport against a scripted server.
+
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { etcdErrors, WatchRequest } from '@understudy/protocol';
+import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
 import { expect, it } from 'vitest';
 import { type Handler, refuse, scripted } from './fake/scripted-etcd.js';
 
@@ -20,6 +22,7 @@ const badGateway = page(502);
 it.each([
   ['no leader', refuse(14, etcdErrors.noLeader.text), 'retried'],
   ['a dropped proposal', refuse(2, 'raft proposal dropped'), 'retried'],
+  ['a busy memory budget', refuse(14, MEMORY_REFUSAL.text), 'retried'],
   ['a refused stream', reset(constants.NGHTTP2_REFUSED_STREAM), 'retried'],
   ['a denied permission', refuse(7, etcdErrors.permissionDenied.text), 'PERMISSION_DENIED not-applied'],
   ['a timeout', refuse(14, etcdErrors.timeout.text), 'UNAVAILABLE unknown'],
