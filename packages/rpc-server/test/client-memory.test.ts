@@ -16,7 +16,7 @@ import {
 import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { type Call, type RpcTarget, StreamedList } from '../src/index.js';
+import { type Call, type RpcTarget, StreamedList, type StreamHandler, type StreamSink } from '../src/index.js';
 import { CLIENTS, clientOf, rawSocket, type Transport, watchResponseIn } from './memory-clients.js';
 import { answerOf, openCall } from './raw-http2.js';
 import { openWay, type TestPort, WAYS, type Way } from './ways.js';
@@ -71,17 +71,14 @@ function newStore() {
   return { calls, settle, target };
 }
 
-/** Its streams send as much as the port takes. */
-const eager: Partial<RpcTarget> = {
-  unary: async (method) => method.output.create({}),
-  stream(_, sink) {
-    const onDrain = (): void => {
-      while (sink.send(WatchResponse.create({ cancelReason: 'x'.repeat(20_000) })));
-    };
-    onDrain();
-    return { ...idle, onDrain };
-  },
-};
+/** Sends as much as the port takes. */
+function sendEagerly(sink: StreamSink): StreamHandler {
+  const onDrain = (): void => {
+    while (sink.send(WatchResponse.create({ cancelReason: 'x'.repeat(20_000) })));
+  };
+  onDrain();
+  return { ...idle, onDrain };
+}
 
 /** Fills the memory for requests with puts whose handlers wait. */
 async function fillRequests(port: TestPort, calls: readonly Call[]): Promise<void> {
@@ -120,17 +117,15 @@ describe.each(WAYS)('at a %s port', (way) => {
 
     it('a stalled reader is closed only once others need memory', async () => {
       const store = newStore();
-      const port = await openWay(
-        way,
-        { ...store.target, stream: eager.stream as RpcTarget['stream'] },
-        { memory: BUDGET },
-      );
+      const onClose = vi.fn();
+      const stream: RpcTarget['stream'] = (_, sink) => ({ ...sendEagerly(sink), onClose });
+      const port = await openWay(way, { ...store.target, stream }, { memory: BUDGET });
       clientOf(transport, port.url).stall();
       await until(() => expect(port.memory.usedBytes).toBeGreaterThan(25_000));
       const began = performance.now();
       const other = clientOf('gRPC', port.url);
       while (performance.now() - began < 2 * BUDGET.stallMs) await other.call(put, putOf(100_000));
-      expect(port.memory.closedConnections).toBe(0);
+      expect(onClose).not.toHaveBeenCalled();
       await fillRequests(port, store.calls);
       await vi.waitFor(
         async () => {
@@ -139,6 +134,7 @@ describe.each(WAYS)('at a %s port', (way) => {
         },
         { timeout: 20_000 },
       );
+      await until(() => expect(onClose).toHaveBeenCalled());
       expect(await other.call(put, putOf(10))).toBe('ok');
     });
   });
