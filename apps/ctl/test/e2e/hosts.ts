@@ -11,7 +11,7 @@ import { cacheFolder, lacks, readBlocks, reportLack, ServerProcess, waitUntil } 
 
 const REPOSITORY = fileURLToPath(new URL('../../../..', import.meta.url));
 const RELEASE = 'bookworm';
-const PACKAGES = ['systemd', 'systemd-sysv', 'dbus', 'sudo', 'iproute2', 'curl', 'openssl'];
+const PACKAGES = ['systemd', 'systemd-sysv', 'dbus', 'sudo', 'iproute2', 'curl', 'openssl', 'libatomic1'];
 /** The guide runs these too. The hosts get them if the test has them. */
 const BORROWED = ['etcdctl', 'etcdutl'];
 /** The user who types the commands, and may use sudo. */
