@@ -33,9 +33,11 @@ it.skipIf(lacksReleases())('members of the last release outvote one of this', { 
 
   await upgraded.process.stop();
   await tamper(upgraded);
+  await using writer = new Client({ endpoints: [cluster.member('n2').clientUrl] }, { timeoutMs: 20_000 });
   upgraded.process.start(['--hash-check-interval=100ms']);
-  await client.put('next', 'yes');
   await waitUntil('it is repaired', async () => {
+    // The last release does not report its position, so its members must reach the revision that is compared.
+    await writer.put('next', 'yes');
     const { status, body } = await jsonCall(upgraded.clientUrl, '/v3/kv/range', { key: base64('tampered') });
     return status === 200 && !('kvs' in body);
   });
