@@ -42,7 +42,8 @@ function planOne(situation: Situation, { need, learner }: Assignment, readiness:
   } else {
     // Where all machines stall alike, as on shared storage, an early swap gains nothing.
     const { policy, nowMs } = situation;
-    const dueAtMs = Math.min(failoverDueAt(voter, policy) ?? nowMs, steadyFrom(learner, policy));
+    const outageEndMs = failoverDueAt(voter, policy) ?? nowMs + policy.failoverAfterMs;
+    const dueAtMs = Math.min(outageEndMs, steadyFrom(learner, policy));
     const text = `${need.text}; ${describeMember(learner)} was unreachable too, and takes its place only after a full outage`;
     if (nowMs < dueAtMs) return hold(holdMember(voter, 'flapping', text, dueAtMs));
   }
