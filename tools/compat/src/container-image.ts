@@ -23,6 +23,8 @@ export interface Image {
 const MAKE_BASE = `
   install -D "$2" "$1/usr/local/bin/node"
   tools=$(for name in bash cp env find grep install ldd ln rm; do command -v $name; done)
+  # Like Node's own image, the base has the system's libraries, even if a compiler has brought others.
+  export LD_LIBRARY_PATH=/lib/$(uname -m)-linux-gnu
   for file in /bin/sh /bin/bash $tools $(ldd "$2" $tools | grep -o '/[^ ]* ('| tr -d '(' | sort -u); do install -D $file "$1$file"; done
   cp -r "$(dirname "$(readlink -f "$(command -v npm)")")/.." "$1/npm"
   ln -s /npm/bin/npm-cli.js "$1/usr/local/bin/npm"

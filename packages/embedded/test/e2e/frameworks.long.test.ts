@@ -34,7 +34,8 @@ const NEST = ['@nestjs/common@11', '@nestjs/core@11', '@nestjs/platform-express@
 const SECRET = 'the secret of this test';
 const MANAGERS = {
   npm: ['npm', 'install', '--no-audit', '--no-fund'],
-  pnpm: [join(ROOT, 'node_modules/.bin/pnpm'), 'add'],
+  // LevelDB has prebuilt binaries, so no build script needs to be approved.
+  pnpm: [join(ROOT, 'node_modules/.bin/pnpm'), 'add', '--config.strict-dep-builds=false'],
 } as const;
 
 let home: string;

@@ -77,11 +77,11 @@ describe.skipIf(lacks('buildah', 'unshare', 'ip') || lacksRoot('the image'))('th
     return members.flatMap(({ name, isLearner }) => (isLearner === true ? [] : [name])).sort();
   }
 
-  it('has less than 20 MiB besides Node', () => {
+  it('has less than 15 MiB besides Node and its libraries', () => {
     const mib = (path: string): number => Number.parseInt(execFileSync('du', ['-sb', path]).toString(), 10) / MIB;
-    const [all, node] = [mib(image.root), mib(join(image.root, 'usr/local/bin/node'))];
+    const [all, node] = [mib(image.root), mib(join(image.root, 'usr/local/bin/node')) + mib(join(image.root, 'lib'))];
     console.info(`the image has ${all.toFixed(1)} MiB, of which Node ${process.version} is ${node.toFixed(1)}`);
-    expect(all - node).toBeLessThan(20);
+    expect(all - node).toBeLessThan(15);
   });
 
   it('runs its command as process 1, not as root, and with nothing to write to but the volume', async () => {
