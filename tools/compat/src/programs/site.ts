@@ -74,7 +74,9 @@ export class Site {
   /** Resolves when the server is ready. A learner that refuses clients counts as ready. */
   async start(n: number): Promise<void> {
     const role = n === PROGRAM_HOST ? ['--role=standby-only'] : [];
-    const server = this.spawn(n, `n${n}`, [process.execPath, this.server, `--cluster-dir=${this.folder}`, ...role]);
+    // The machines share a directory, in which a first start would take a stopped machine's data for its own.
+    const flags = [`--cluster-dir=${this.folder}`, `--data-dir=${join(this.directory, `n${n}.understudy`)}`, ...role];
+    const server = this.spawn(n, `n${n}`, [process.execPath, this.server, ...flags]);
     this.#servers.set(n, server);
     const probe: CommandLine = ['curl', '-fsS', `http://${addressOf(n)}:2381/readyz?exclude=non_learner`];
     await waitUntil(`n${n} is ready`, () => this.run(n, probe), undefined, POLL_MS);
