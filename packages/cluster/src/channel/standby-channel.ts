@@ -54,11 +54,12 @@ export function serveStandby(
   registrar: Registrar,
   isOutdated: (code: StandbyCode) => boolean,
 ): () => void {
+  let last: VersionedReport | undefined;
   const handler = registrar.open(
     { send: (instruction) => channel.send(instruction), end: () => channel.close('ended') },
     true,
+    () => last !== undefined && isOutdated(last),
   );
-  let last: VersionedReport | undefined;
   const pass = (report: VersionedReport): void => {
     last = { ...report, standbyOnly: report.standbyOnly || isOutdated(report) };
     handler.onMessage(last);

@@ -75,9 +75,10 @@ export class Registrar implements StandbyRegistry {
     this.#leadershipChanged();
   }
 
-  /** Accepts the stream of a standby. */
-  open(sink: InstructionSink, certified: Certified = false): ReportHandler {
+  /** Accepts the stream of a standby. See `StandbyStream` for `isOutdated`. */
+  open(sink: InstructionSink, certified: Certified = false, isOutdated?: () => boolean): ReportHandler {
     const stream = new StandbyStream(sink, certified);
+    stream.isOutdated = isOutdated;
     this.#streams.add(stream);
     return {
       onMessage: (report) => this.#reported(stream, report),
@@ -253,9 +254,10 @@ export class Registrar implements StandbyRegistry {
 
   #view(record: StandbyRecord, nowMs: number): StandbyView {
     const { registration, reservation, drained, failedActivations } = record;
-    const { name, peerUrls, clientUrls, zone, standbyOnly, protocol } = record;
+    const { name, peerUrls, clientUrls, zone, protocol } = record;
     const stream = this.#byRegistration.get(registration);
     const connected = stream !== undefined;
+    const standbyOnly = record.standbyOnly || stream?.isOutdated?.() === true;
     return {
       ...{ name, peerUrls, clientUrls, zone, standbyOnly, protocol, connected, drained, failedActivations },
       registrationId: parseId(registration),

@@ -19,6 +19,8 @@ export interface InstructionSink {
 export type Certified = boolean | ((report: StandbyReport) => boolean);
 
 export class StandbyStream {
+  /** Whether its code would fail as a member. That changes with the state, before the registry can record it. */
+  isOutdated: (() => boolean) | undefined = undefined;
   /** Why the machine could not vote; empty if it could, undefined until it has been inspected. */
   unfit: string | undefined;
   readonly sink: InstructionSink;
