@@ -3,7 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { MemoryStore } from '@understudy/store/testing';
 import { expect, test } from 'vitest';
-import type { Memory, Mvcc } from '../src/index.js';
+import { type Memory, type Mvcc, RESULT_BYTES } from '../src/index.js';
 import { bytes, ok, open, opRange, putOf } from './harness.js';
 
 setFlagsFromString('--expose-gc');
@@ -78,5 +78,6 @@ test('a response takes no more memory than was counted', async () => {
   const response = ok(mvcc.txn(request, { take }));
   const after = measure();
   expect(response.responses).toHaveLength(50);
+  expect(after.heapBytes - before.heapBytes).toBeLessThan(50 * 2000 * RESULT_BYTES);
   expect(after.totalBytes - before.totalBytes).toBeLessThan(countedBytes);
 });
