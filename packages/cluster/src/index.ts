@@ -1,5 +1,6 @@
 export type { PolicySettings } from '@understudy/membership';
 export type { ReplicaLogger, ReplicaOptions, ReplicaTls } from './replica/options.js';
+export type { QueryResult, ReadonlyState } from './replica/query-result.js';
 export { type Recovery, recoverReplica } from './replica/recover-replica.js';
 export type {
   CallOptions,

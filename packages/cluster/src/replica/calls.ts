@@ -21,6 +21,7 @@ import {
 } from '../state/entries.js';
 import type { IdentifiedAnswer } from '../state/identified-command.js';
 import type { LeaderRequest } from './leader-requests.js';
+import { type LeaderGuard, type LeaderScope, leadershipEnded } from './leader-scope.js';
 import type { ReplicaConfig } from './options.js';
 import type { CallOptions, ProposeOptions, ReadOptions } from './replica.js';
 import type { ReplicaMember, ReplicaRequest } from './replica-member.js';
@@ -34,6 +35,7 @@ const IDENTIFIED_ATTEMPTS = 4;
 export interface CallsDeps<State extends ReplicaState> extends Pick<RetriedCall<unknown>, 'endError'> {
   readonly mode: () => Machine<ReplicaMember<State>>['mode'];
   readonly waitsFor: () => string | null;
+  readonly scope: LeaderScope;
 }
 
 export class Calls<State extends ReplicaState> {
@@ -59,11 +61,14 @@ export class Calls<State extends ReplicaState> {
   propose(command: Uint8Array, options?: ProposeOptions, name?: string): Promise<unknown> {
     const refusal = refuseCommand(command);
     if (refusal !== null) return Promise.reject(refusal);
-    if (name !== undefined) return this.#proposeOnce(command, name, options);
+    const guard = options?.unguarded === true ? undefined : this.#deps.scope.guard;
+    if (name !== undefined) return this.#proposeOnce(command, name, options, guard);
     // The caller may reuse its buffer before a retry.
-    if (options?.id !== undefined) return this.#proposeOnce(Buffer.from(command), undefined, options);
+    if (options?.id !== undefined) return this.#proposeOnce(Buffer.from(command), undefined, options, guard);
     const entry = encodeEntry(USER_COMMAND, command);
     return this.retry(options, false, (timeoutMs) => {
+      if (guard !== undefined)
+        return this.#leaderOf(guard).member.node.propose(entry, { timeoutMs, local: true, leaderTerm: guard.term });
       const mode = this.#deps.mode();
       if (mode?.kind === 'peer' && mode.isCurrent) return mode.member.node.propose(entry, { timeoutMs, local: true });
       return this.#toLeader({ kind: 'propose' }, entry, timeoutMs);
@@ -127,9 +132,11 @@ export class Calls<State extends ReplicaState> {
     options: CallOptions | undefined,
     isIdempotent: boolean,
     attempt: RetriedCall<Value>['attempt'],
+    defaultTimeoutMs = this.#defaultTimeoutMs,
   ): Promise<Value> {
-    const timeoutMs = options?.timeoutMs ?? this.#defaultTimeoutMs;
-    return runCall({ timeoutMs, signal: options?.signal, isIdempotent, attempt, endError: this.#deps.endError });
+    const { scope, endError } = this.#deps;
+    const timeoutMs = options?.timeoutMs ?? defaultTimeoutMs;
+    return scope.outside(() => runCall({ timeoutMs, signal: options?.signal, isIdempotent, attempt, endError }));
   }
 
   /** For a change of leader, and for the end. Calls that were sent get an election timeout to be answered. */
@@ -146,6 +153,7 @@ export class Calls<State extends ReplicaState> {
     command: Uint8Array,
     name: string | undefined,
     options: ProposeOptions | undefined,
+    guard: LeaderGuard | undefined,
   ): Promise<unknown> {
     const auto = name !== undefined && (options?.id ?? null) === null ? 1 : undefined;
     const id = auto ? this.#idPrefix + this.#automaticIds++ : options?.id;
@@ -158,7 +166,10 @@ export class Calls<State extends ReplicaState> {
       const header: CommandHeader = { id, after, name, auto };
       const entry = encodeIdentified(header, command);
       const timeoutMs = Math.min(leftMs, this.#defaultTimeoutMs);
-      const here = mode?.kind === 'peer' && mode.isCurrent ? mode.identified.tryHere(header, entry, timeoutMs) : null;
+      let here: Promise<IdentifiedAnswer | null> | null = null;
+      if (guard !== undefined)
+        here = this.#tryGuarded(guard, header, entry, timeoutMs, !auto || inDoubtAfter !== undefined);
+      else if (mode?.kind === 'peer' && mode.isCurrent) here = mode.identified.tryHere(header, entry, timeoutMs);
       let answer: IdentifiedAnswer;
       try {
         const local = here && (await here);
@@ -175,16 +186,40 @@ export class Calls<State extends ReplicaState> {
         throw new ClusterError('unavailable', 'this machine is far behind the leader');
       return answer;
     };
-    const timeoutMs = options?.timeoutMs ?? IDENTIFIED_ATTEMPTS * this.#defaultTimeoutMs;
-    const answer = await runCall({
-      timeoutMs,
-      signal: options?.signal,
-      isIdempotent: true,
-      attempt,
-      endError: this.#deps.endError,
-    });
+    const answer = await this.retry(options, true, attempt, IDENTIFIED_ATTEMPTS * this.#defaultTimeoutMs);
     if (answer.kind === 'result') return answer.value;
     throw noResultError(answer, name, inDoubtAfter === undefined ? 'not-applied' : 'unknown');
+  }
+
+  /** Never forwards. After the leadership has ended, an id that `mayBeKnown` still gets the answer that it has had. */
+  async #tryGuarded(
+    guard: LeaderGuard,
+    header: CommandHeader,
+    entry: Uint8Array,
+    timeoutMs: number,
+    mayBeKnown: boolean,
+  ): Promise<IdentifiedAnswer> {
+    if (!guard.stands()) {
+      const mode = this.#deps.mode();
+      const known = mayBeKnown && mode?.kind === 'peer' ? await mode.identified.lookUp(header, timeoutMs) : null;
+      if (known === null) throw leadershipEnded(guard);
+      return known;
+    }
+    const { identified, member } = this.#leaderOf(guard);
+    const confirm = async (): Promise<void> => {
+      await member.node.readBarrier({ timeoutMs });
+      if (!guard.stands()) throw new ClusterError('unavailable', 'the leader is changing');
+      this.#leaderOf(guard).readableByThisCode();
+    };
+    return identified.asLeader(entry, timeoutMs, confirm, guard.term) as Promise<IdentifiedAnswer>;
+  }
+
+  /** Throws unless the leadership stands, and this member accepts commands. */
+  #leaderOf(guard: LeaderGuard): ReplicaMember<State> {
+    const mode = this.#deps.mode();
+    if (mode?.kind !== 'peer' || !guard.stands()) throw leadershipEnded(guard);
+    if (!mode.isCurrent) throw this.#unavailable();
+    return mode;
   }
 
   #toLeader(request: ReplicaRequest, entry: Uint8Array | undefined, timeoutMs: number): Promise<unknown> {

@@ -27,24 +27,36 @@ export class IdentifiedProposals {
    * Null if only a confirmed leader can decide. A new command must not enter the log just behind the last upgrade, where it
    * would run before the entry that adds its fields. It resolves to null if the entry met older code that had just started.
    */
-  tryHere(header: CommandHeader, entry: Uint8Array, timeoutMs: number): Promise<IdentifiedAnswer | null> | null {
+  tryHere(
+    header: CommandHeader,
+    entry: Uint8Array,
+    timeoutMs: number,
+    leaderTerm?: number,
+  ): Promise<IdentifiedAnswer | null> | null {
     if (this.#isLacked(header.name)) return null;
     // The entry itself detects an id that was applied after `after`. This state must know all earlier ones.
     if (!header.auto && header.after > this.#node.appliedIndex) return null;
     const repeated = header.auto ? null : this.#repeated(header, this.#state.app.chosenIds);
     if (repeated !== null) return Promise.resolve(repeated);
-    const proposed = this.#node.propose(entry, { timeoutMs, local: true }) as Promise<IdentifiedAnswer>;
+    const proposed = this.#node.propose(entry, { timeoutMs, local: true, leaderTerm }) as Promise<IdentifiedAnswer>;
     return proposed.then((answer) => (answer.kind === 'not-deployed' ? null : answer));
   }
 
-  /** `confirm` resolves if this member leads, has applied all that is committed, and accepts commands. */
-  async asLeader(entry: Uint8Array, timeoutMs: number, confirm: () => Promise<void>): Promise<unknown> {
+  /**
+   * `confirm` resolves if this member leads, has applied all that is committed, and accepts commands. With `leaderTerm`, the
+   * entry is appended in that term or not at all.
+   */
+  async asLeader(
+    entry: Uint8Array,
+    timeoutMs: number,
+    confirm: () => Promise<void>,
+    leaderTerm?: number,
+  ): Promise<unknown> {
     const { header, data } = decodeIdentified(Buffer.from(entry.buffer, entry.byteOffset, entry.length - 1));
-    const answer = await this.tryHere(header, entry, timeoutMs);
+    const answer = await this.tryHere(header, entry, timeoutMs, leaderTerm);
     if (answer !== null) return answer;
     await confirm();
-    const { chosenIds, ids } = this.#state.app;
-    const repeated = this.#repeated(header, chosenIds) ?? this.#repeated(header, ids);
+    const repeated = this.#known(header);
     if (repeated !== null) return repeated;
     const { name } = header;
     const [awaited] = name === undefined ? [] : this.#versions.membersWithout(name);
@@ -57,7 +69,18 @@ export class IdentifiedProposals {
     const admitted = this.#isLacked(name)
       ? encodeIdentified({ ...header, name: undefined, usedName: name }, data)
       : entry;
-    return this.#node.propose(admitted, { timeoutMs, local: true, leaderTerm: this.#node.term });
+    return this.#node.propose(admitted, { timeoutMs, local: true, leaderTerm: leaderTerm ?? this.#node.term });
+  }
+
+  /** The answer that this id has had; null if it has had none. Proposes nothing. */
+  async lookUp(header: CommandHeader, timeoutMs: number): Promise<IdentifiedAnswer | null> {
+    if (this.#known(header) === null) await this.#node.readBarrier({ timeoutMs });
+    return this.#state.isOutvoted ? null : this.#known(header);
+  }
+
+  #known(header: CommandHeader): IdentifiedAnswer | null {
+    const { chosenIds, ids } = this.#state.app;
+    return this.#repeated(header, chosenIds) ?? this.#repeated(header, ids);
   }
 
   #isLacked(name: string | undefined): boolean {

@@ -2,6 +2,7 @@
 import type { PolicySettings } from '@understudy/membership';
 import type { ReplicaState } from '../state/contracts.js';
 import type { Commands } from '../state/typed/defined-state.js';
+import type { QueryResult, ReadonlyState } from './query-result.js';
 
 export interface CallOptions {
   /** Default: 5 seconds and two election timeouts. Until then, a call waits for a leader. */
@@ -15,6 +16,8 @@ export interface ProposeOptions extends CallOptions {
    * one of your last 50,000 ids is repeated, on any machine, the call returns the first result and applies nothing.
    */
   readonly id?: string;
+  /** In the work of `whileLeader`, lets the command take effect even after the leadership has ended. */
+  readonly unguarded?: boolean;
 }
 
 export interface ReadOptions extends CallOptions {
@@ -27,11 +30,15 @@ export interface ReadyOptions extends CallOptions {
   readonly forRollout?: boolean;
 }
 
-/**
- * `signal` is aborted when this machine learns that it no longer leads. `term` is higher for each later leader: pass it
- * to other systems as a fencing number, since a paused leader learns of its successor late.
- */
-export type LeaderWork = (leadership: { readonly signal: AbortSignal; readonly term: number }) => unknown;
+/** The work of `whileLeader`. `Propose` is the type of the replica's `propose`. */
+export type LeaderWork<Propose = unknown> = (leadership: {
+  /** Aborted when this machine learns that it no longer leads. */
+  readonly signal: AbortSignal;
+  /** Higher for each later leader. Pass it to other systems as a fencing number: a paused leader learns of its successor late. */
+  readonly term: number;
+  /** The replica's `propose`, guarded by this leadership wherever it is called, such as in a listener of a shared emitter. */
+  readonly propose: Propose;
+}) => unknown;
 
 export interface ReplicaPolicy extends PolicySettings {
   /**
@@ -150,22 +157,18 @@ export interface Replica<State extends ReplicaState = ReplicaState> extends Asyn
   stop(): Promise<void>;
 }
 
-/** The calls that do not depend on how commands are encoded. Queries get a `View`. */
-export interface ReplicaCalls<View> extends Omit<Replica, 'propose' | 'read' | 'status' | 'ready'> {
+/** The calls that both kinds of state have in common. */
+export interface ReplicaCalls extends Omit<Replica, 'propose' | 'read' | 'status' | 'ready'> {
   status(): DetailedStatus;
   ready(options?: ReadyOptions): Promise<void>;
-  /** As in `Replica`. The value is not copied: an object of the state stays live, and must not be changed. */
-  read<Value>(query: (state: View) => Value, options?: ReadOptions): Promise<Value>;
+  /** Takes the arguments that the state requires: see `RunningReplica` and `TypedReplica`. */
+  propose(...command: never): Promise<unknown>;
   /**
-   * Yields a copy of the query's value, now and whenever it has changed. A slow consumer gets only the latest one. It ends
-   * with the replica or the signal, and throws what `read` would.
+   * Runs `work` each time that this machine becomes the leader. Its proposals, and those of the timers and callbacks that it
+   * starts, take effect only while that leadership stands; later ones reject with `not-leader`. Resolves when the replica
+   * has ended or the signal is aborted, and the work has returned. Rejects if the work throws while this machine leads.
    */
-  watch<Value>(query: (state: View) => Value, options?: Pick<CallOptions, 'signal'>): AsyncGenerator<Value, void>;
-  /**
-   * Runs `work` each time that this machine becomes the leader. Resolves when the replica has ended or the signal is
-   * aborted, and the work has returned. Rejects if the work throws while this machine leads.
-   */
-  whileLeader(work: LeaderWork, options?: Pick<CallOptions, 'signal'>): Promise<void>;
+  whileLeader(work: LeaderWork<this['propose']>, options?: Pick<CallOptions, 'signal'>): Promise<void>;
   /**
    * Writes everything that was acknowledged before to a file for the option `restoreFrom`, atomically and durably. It is
    * refused where `read` is. The default timeout covers only the wait for a leader.
@@ -173,13 +176,27 @@ export interface ReplicaCalls<View> extends Omit<Replica, 'propose' | 'read' | '
   backup(file: string, options?: CallOptions): Promise<void>;
 }
 
-export interface RunningReplica<State extends ReplicaState = ReplicaState> extends ReplicaCalls<State> {
+export interface RunningReplica<State extends ReplicaState = ReplicaState> extends ReplicaCalls {
+  /** As in `Replica`. The value is not copied: an object of the state stays live, and must not be changed. */
+  read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value>;
+  /**
+   * Yields a copy of the query's value, now and whenever it has changed. A slow consumer gets only the latest one. It ends
+   * with the replica or the signal, and throws what `read` would.
+   */
+  watch<Value>(query: (state: State) => Value, options?: Pick<CallOptions, 'signal'>): AsyncGenerator<Value, void>;
   /** As in `Replica`. The result is a copy. */
   propose(command: Uint8Array, options?: ProposeOptions): Promise<ReturnType<State['apply']>>;
 }
 
 /** A replica of a state from `defineState`. */
-export interface TypedReplica<Data, Functions extends Commands<Data>> extends ReplicaCalls<Data> {
+export interface TypedReplica<Data, Functions extends Commands<Data>> extends ReplicaCalls {
+  /** As in `Replica`. Resolves with a copy of the query's value, so select only what you need. */
+  read<Value>(query: (state: ReadonlyState<Data>) => Value, options?: ReadOptions): Promise<QueryResult<Value>>;
+  /** As in `RunningReplica`. */
+  watch<Value>(
+    query: (state: ReadonlyState<Data>) => Value,
+    options?: Pick<CallOptions, 'signal'>,
+  ): AsyncGenerator<QueryResult<Value>, void>;
   /**
    * Runs the named function on every member, and resolves with a copy of its result. If the function throws, this rejects
    * with the code `refused`. Without an `id`, the call gets an automatic one, so it is always retried and applied once.

@@ -14,6 +14,7 @@ import { type Commands, DefinedState } from '../state/typed/defined-state.js';
 import { copyValue } from '../state/values.js';
 import { Backups } from './backups.js';
 import { Calls } from './calls.js';
+import { type LeaderGuard, LeaderScope } from './leader-scope.js';
 import {
   checkedUrl,
   MAX_INTEGER,
@@ -23,6 +24,7 @@ import {
   type StartOptions,
   SYSTEM_ENVIRONMENT,
 } from './options.js';
+import { copyResult } from './query-result.js';
 import type {
   CallOptions,
   DetailedStatus,
@@ -104,6 +106,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
   readonly #backups: Backups;
   readonly #definition: AnyDefinition | null;
   readonly #events: ReplicaEvents = new EventEmitter();
+  readonly #scope = new LeaderScope();
   readonly #stopping = new AbortController();
   #endError: ClusterError | null = null;
 
@@ -120,7 +123,12 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
     this.url = config.url;
     this.#config = config;
     this.#calls = new Calls(
-      { mode: () => this.#machine.mode, waitsFor: () => this.status().waitsFor, endError: () => this.#endError },
+      {
+        mode: () => this.#machine.mode,
+        waitsFor: () => this.status().waitsFor,
+        endError: () => this.#endError,
+        scope: this.#scope,
+      },
       config,
     );
     const currentMember = (options: CallOptions) => this.#calls.read((_state, member) => member, options);
@@ -135,6 +143,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
       this.#endError =
         end.kind === 'failed' ? toClusterError(end.error) : new ClusterError('stopped', 'this replica has stopped');
       this.#stopping.abort();
+      this.#scope.close();
       if (end.kind === 'failed') throw this.#endError;
     });
   }
@@ -171,10 +180,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
 
   async read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value> {
     checkFunction('query', query);
-    return this.#calls.read(
-      (state) => query(this.#definition && state instanceof DefinedState ? state.data : state),
-      options,
-    );
+    return this.#read(this.#definition === null ? query : (state) => copyResult(query(state)) as Value, options);
   }
 
   async *watch<Value>(
@@ -184,7 +190,7 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
     checkFunction('query', query);
     const { signal, abort, unlink } = linkSignals(this.#stopping.signal, options?.signal);
     const read = (local: boolean) =>
-      this.read((state) => copyValue(query(state)), { local, signal, timeoutMs: MAX_INTEGER });
+      this.#read((state) => copyValue(query(state)), { local, signal, timeoutMs: MAX_INTEGER });
     try {
       yield* watchValues(this.#events, read, signal);
       if (this.#endError !== null && this.#endError.code !== 'stopped') throw this.#endError;
@@ -194,11 +200,16 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
     }
   }
 
-  async whileLeader(work: LeaderWork, options?: Pick<CallOptions, 'signal'>): Promise<void> {
+  async whileLeader(work: LeaderWork<this['propose']>, options?: Pick<CallOptions, 'signal'>): Promise<void> {
     checkFunction('work', work);
     const { signal, unlink } = linkSignals(this.#stopping.signal, options?.signal);
     const member = () => (this.#machine.mode?.kind === 'peer' ? this.#machine.mode : null);
-    await leadWhile(this.#events, member, work, signal).finally(unlink);
+    const scope = this.#scope;
+    const run = (guard: LeaderGuard, signal: AbortSignal): unknown => {
+      const propose: ReplicaHandle<State>['propose'] = (...all) => scope.inside(guard, () => this.propose(...all));
+      return work({ signal, term: guard.term, propose });
+    };
+    await scope.outside(() => leadWhile({ events: this.#events, scope, member }, run, signal)).finally(unlink);
   }
 
   backup(file: string, options?: CallOptions): Promise<void> {
@@ -236,6 +247,13 @@ class ReplicaHandle<State extends ReplicaState> implements RunningReplica<State>
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  #read<Value>(query: (state: State) => Value, options: ReadOptions | undefined): Promise<Value> {
+    return this.#calls.read(
+      (state) => query(this.#definition && state instanceof DefinedState ? state.data : state),
+      options,
+    );
   }
 
   /** The leader is asked last, so that its answer includes the verdict of the comparison. */

@@ -2,14 +2,20 @@
 
 import type { EventEmitter } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
-import { isAborted, linkSignals, onAbort } from '@understudy/waiting';
+import { isAborted, onAbort } from '@understudy/waiting';
 import type { ReplicaState } from '../state/contracts.js';
 import { copyValue } from '../state/values.js';
-import type { LeaderWork } from './replica.js';
+import type { LeaderGuard, LeaderScope } from './leader-scope.js';
 import type { ReplicaMember } from './replica-member.js';
 
 /** Each says what may have changed. */
 export type ReplicaEvents = EventEmitter<{ leader: []; status: []; state: [] }>;
+
+interface LeadDeps {
+  readonly events: ReplicaEvents;
+  readonly scope: LeaderScope;
+  readonly member: () => ReplicaMember<ReplicaState> | null;
+}
 
 /** Yields what `read` resolves with, first linearizably, and then after each change, unless that is the same value. */
 export async function* watchValues<Value>(
@@ -37,9 +43,8 @@ export async function* watchValues<Value>(
 
 /** Runs `work` once in each term in which this machine leads, one run at a time, until `signal` is aborted. */
 export async function leadWhile(
-  events: ReplicaEvents,
-  member: () => ReplicaMember<ReplicaState> | null,
-  work: LeaderWork,
+  { events, scope, member }: LeadDeps,
+  work: (guard: LeaderGuard, signal: AbortSignal) => unknown,
   signal: AbortSignal,
 ): Promise<void> {
   const ledTerm = (): number => {
@@ -56,23 +61,30 @@ export async function leadWhile(
         () => false,
       );
     if (!isConfirmed || ledTerm() !== term || isAborted(signal)) continue;
-    const run = linkSignals(signal);
-    const check = (): void => {
-      if (ledTerm() !== term) run.abort();
+    const run = new AbortController();
+    let stands = true;
+    const guard: LeaderGuard = {
+      term,
+      stands: () => (stands &&= !run.signal.aborted && !signal.aborted && ledTerm() === term),
     };
+    // The listeners of the signal are part of the work.
+    const end = (): void => scope.inside(guard, () => run.abort(signal.reason));
+    const check = (): void => {
+      if (!guard.stands()) end();
+    };
+    const unlisten = onAbort(signal, end);
     events.on('leader', check).on('status', check);
     try {
-      await work({ signal: run.signal, term });
+      await scope.inside(guard, () => work(guard, run.signal));
       // Work may have started a timer that ends with the signal.
       while (!run.signal.aborted) await next(events, 'leader', run.signal);
     } catch (error) {
       // A call of the work may learn of the loss before the signal does.
-      check();
-      if (!run.signal.aborted) throw error;
+      if (guard.stands()) throw error;
     } finally {
       events.off('leader', check).off('status', check);
-      run.abort();
-      run.unlink();
+      unlisten();
+      end();
     }
   }
 }

@@ -23,6 +23,8 @@ export type ClusterErrorCode =
   | 'unknown-member'
   /** A typed command has thrown or is not deployed, or a change of members is unsafe; the message says why. */
   | 'refused'
+  /** The work of `whileLeader` has proposed after the end of its leadership. */
+  | 'not-leader'
   | 'stopped'
   /** The disk or the state has failed; see `cause`. */
   | 'failed';

@@ -65,7 +65,7 @@ it('a leader that differs from the majority hands over and serves nothing, until
   const leader = await leaderOf(all);
   const machine = three.find(({ url }) => url === leader.url)!;
   const other = all.find((replica) => replica !== leader)!;
-  await leader.read(({ account }) => (account.balance = 1000));
+  await leader.read(({ account }) => Object.assign(account, { balance: 1000 }));
   await other.propose('deposit', 1);
   await expect
     .poll(() => leader.status(), PATIENCE)

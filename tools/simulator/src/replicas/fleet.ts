@@ -6,7 +6,9 @@ import { BaseMachine, RESTART_MS } from '../machines/base-machine.js';
 import { environmentOf } from '../machines/virtual-environment.js';
 import type { VirtualProcess } from '../machines/virtual-process.js';
 
-export type AnyReplica = Omit<RunningReplica, 'propose' | 'read' | 'watch'>;
+export type AnyReplica = Omit<RunningReplica, 'propose' | 'read' | 'watch' | 'whileLeader'> & {
+  whileLeader(work: LeaderWork): Promise<void>;
+};
 
 /** The code that is installed on a machine. */
 export interface App {
