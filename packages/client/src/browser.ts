@@ -10,6 +10,7 @@ export { ConnectionWatch } from './connections/connection-watch.js';
 export { ClientError } from './contracts/client-error.js';
 export { Elections, Leadership } from './keyspace/election.js';
 export { Keyspace } from './keyspace/keyspace.js';
+export { Registration } from './keyspace/registration.js';
 export { prefixEnd, toWireRange } from './kv/key-range.js';
 export { KeyValue } from './kv/key-value.js';
 export { compare, op, TxnBuilder } from './kv/txn.js';

@@ -90,7 +90,7 @@ export type { ClientDeps, CloseOptions, CompactOptions } from './client/client-b
 export { votingEndpoints } from './client/voting-endpoints.js';
 export { type ConnectionEventMap, ConnectionWatch } from './connections/connection-watch.js';
 export type { Credentials } from './connections/credentials.js';
-export type { CallOptions } from './contracts/call-options.js';
+export type { CallOptions, WriteOptions } from './contracts/call-options.js';
 export {
   ClientError,
   type ClientErrorCode,
@@ -100,18 +100,15 @@ export {
 export type { ClientOptions, ReadersMode } from './contracts/client-options.js';
 export type { RetryMode } from './contracts/retry-policy.js';
 export type { TlsOptions } from './contracts/tls-options.js';
+export type { UpdateOptions } from './keyspace/conflicts.js';
 export { Elections, Leadership, type ObserveOptions } from './keyspace/election.js';
-export {
-  type DeleteOptions,
-  type GetOptions,
-  Keyspace,
-  type PutOptions,
-  type RangeOptions,
-  type ScanOptions,
-} from './keyspace/keyspace.js';
+export type { DeleteOptions, GetOptions, PutOptions, RangeOptions, ScanOptions } from './keyspace/key-options.js';
+export { Keyspace } from './keyspace/keyspace.js';
 export type { Lock } from './keyspace/lock.js';
 export type { OwnershipOptions } from './keyspace/queue-entry.js';
-export type { UpdateOptions, Updater } from './keyspace/update.js';
+export { type RegisterOptions, Registration, type RegistrationEvents } from './keyspace/registration.js';
+export type { Transaction } from './keyspace/transact.js';
+export type { Updater } from './keyspace/update.js';
 export { type Bytes, type KeyRange, prefixEnd, toWireRange, type WireRange } from './kv/key-range.js';
 export { KeyValue, type KeyValueJson } from './kv/key-value.js';
 export type { DeleteFields, LeaseId, PutFields, RangeFields, ReadFields } from './kv/kv-requests.js';

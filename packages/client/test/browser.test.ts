@@ -19,7 +19,7 @@ globalThis.program = async (endpoint) => {
   const watcher = client.watch({ prefix: 'k' });
   await watcher.started;
   const lock = await client.lock('l');
-  await client.txn({ compare: [compare.version('k', '=', 0)], success: [op.put('k', 'grüße')] });
+  await lock.txn({ compare: [compare.version('k', '=', 0)], success: [op.put('k', 'grüße')] });
   const { kv } = await client.get('k');
   let heard;
   for await (const event of watcher) {
@@ -27,8 +27,10 @@ globalThis.program = async (endpoint) => {
     break;
   }
   await lock.release();
+  const late = await lock.put('k', 'late').catch((error) => error.code);
+  const inCallback = await client.withLock('l', (held) => held.transact(async (tx) => (await tx.get('k')).text()));
   await client.close();
-  return [kv.text(), heard, lock.fencingToken > 0].join();
+  return [kv.text(), heard, lock.fencingToken > 0, late, inCallback].join();
 };
 `;
 
@@ -59,7 +61,9 @@ describe('in a browser', () => {
       ...{ AbortController, AbortSignal, TextEncoder, TextDecoder, Event, ArrayBuffer, Uint8Array },
     });
     runInContext(bundle, page);
-    expect(await runInContext(`program('${cluster.endpoints[0]}')`, page)).toBe('grüße,grüße,true');
+    expect(await runInContext(`program('${cluster.endpoints[0]}')`, page)).toBe(
+      'grüße,grüße,true,FAILED_PRECONDITION,grüße',
+    );
   });
 
   it('the compressed bundle is smaller than 100 kB', () => {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { ClientBase } from '../src/client/client-base.js';
-import type { Platform } from '../src/connections/platform.js';
+import { ClientBase, type ClientPlatform } from '../src/client/client-base.js';
+import { GuardScopes } from '../src/keyspace/guard-scopes.js';
 import { openSocket } from '../src/node/socket.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
@@ -11,7 +11,8 @@ class TestClient extends ClientBase {}
 it('calls wait while a socket holds more than maxBufferedBytes, and are sent when it has drained', async () => {
   let bufferedBytes = 0;
   let onSent = (): void => {};
-  const platform: Platform = {
+  const platform: ClientPlatform = {
+    scopes: new GuardScopes(undefined),
     sha256: undefined,
     openSocket: (deps, options) => {
       const socket = openSocket(deps, options);

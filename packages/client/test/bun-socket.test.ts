@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { ClientBase } from '../src/client/client-base.js';
+import { GuardScopes } from '../src/keyspace/guard-scopes.js';
 import { openSocket } from '../src/node/socket.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
@@ -13,7 +14,8 @@ it('a WebSocket that hides its TCP socket, as in Bun, leaves it to the connectio
   });
   const open = vi.fn(openSocket);
   const cluster = await FakeCluster.start(1);
-  const client = new TestClient({ sha256: undefined, openSocket: open }, { endpoints: cluster.endpoints }, {});
+  const platform = { sha256: undefined, openSocket: open, scopes: new GuardScopes(undefined) };
+  const client = new TestClient(platform, { endpoints: cluster.endpoints }, {});
   onTestFinished(async () => {
     spy.mockRestore();
     await client.close();

@@ -29,6 +29,8 @@ const errorOf = (call: Promise<unknown>) =>
     (error: unknown) => error,
   );
 const ownLease = async () => ({ lease: (await client.lease.grant(600)).id });
+/** The key of another client in a queue. */
+const putEntry = async (key: string) => other.put(key, '', { lease: (await other.lease.grant(600)).id });
 const queued = (count: number) =>
   eventually(async () => (await other.getAll('l/')).count === count, `${count} are in the queue`);
 
@@ -72,7 +74,7 @@ describe('a waiter', () => {
 
   it.each([1, 20])('waits for the holder after %i waiters between them have left at once', async (count) => {
     const holder = await client.lock('l', LONG);
-    for (let n = 0; n < count; n += 1) await other.put(`l/between/${n}`, '');
+    for (let n = 0; n < count; n += 1) await putEntry(`l/between/${n}`);
     const waiting = client.lock('l', LONG);
     await watches(`l/between/${count - 1}`);
     const { header } = await other.delete({ prefix: 'l/between/' });
@@ -102,7 +104,7 @@ describe('a waiter', () => {
   );
 
   it('fails if it may not watch', async () => {
-    await other.put('l/holder', '');
+    await putEntry('l/holder');
     cluster.member(0).refuseWatch = () => 'rpc error: code = PermissionDenied desc = etcdserver: permission denied';
     await expect(client.lock('l')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
   });
@@ -217,24 +219,24 @@ describe('a release', () => {
 });
 
 describe('tryLock on a held lock', () => {
-  beforeEach(async () => void (await other.put('l/z', '')));
+  beforeEach(async () => void (await putEntry('l/z')));
 
   it.each([false, true])('leaves no lease behind; its request was repeated: %s', async (isRepeated) => {
     if (isRepeated) afterTxn(() => Promise.reject(UNANSWERED));
     expect(await client.tryLock('l', LONG)).toBeUndefined();
-    expect(cluster.store.leases.size).toBe(0);
+    expect(cluster.store.leases.size).toBe(1);
   });
 
   it("gives up an earlier process's place in the queue, and keeps the caller's lease", async () => {
     const { lease } = await ownLease();
     await other.put(`l/${lease.toString(16)}`, '', { lease });
     for (const _ of [1, 2]) expect(await client.tryLock('l', { lease })).toBeUndefined();
-    expect([(await other.getAll('l/')).count, cluster.store.leases.size]).toEqual([1, 1]);
+    expect([(await other.getAll('l/')).count, cluster.store.leases.size]).toEqual([1, 2]);
   });
 });
 
 it('a spare lease serves no lock with another TTL, and no caller that would overtake another', async () => {
-  for (const _ of [1, 2]) await client.withLock('l', () => {}, LONG);
+  for (const _ of [1, 2]) await (await client.lock('l', LONG)).release();
   const [spare] = cluster.store.leases.keys();
   const locks = await Promise.all([client.lock('a', { ttl: 60 }), client.lock('b', LONG)]);
   expect(locks.map(({ lease }) => lease)).not.toContain(spare);

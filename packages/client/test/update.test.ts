@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { KVService, TxnRequest } from '@understudy/protocol';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Client, type Updater } from '../src/index.js';
+import { Client, type Transaction, type Updater } from '../src/index.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
 let cluster: FakeCluster;
@@ -100,4 +100,27 @@ it('updates that wait for their turn fail with the read before them', async () =
   vi.spyOn(client, 'get').mockRejectedValueOnce(reason);
   const results = await Promise.allSettled([1, 2].map(() => client.update('n', increment)));
   expect(results).toMatchObject([{ reason }, { reason }]);
+});
+
+it.for([
+  // whether the unanswered attempt is applied, marker, outcome, after
+  [true, undefined, 'unknown', '1'],
+  [true, 'm', 1, '1'],
+  [false, 'm', 1, '1'],
+] as const)('a transact without an answer is never applied twice: %s, marker %s', async (row) => {
+  const [isApplied, markerKey, outcome, after] = row;
+  const member = cluster.member(1);
+  member.intercept = ({ name }) => {
+    if (name !== 'Txn') return false;
+    member.intercept = undefined;
+    member.disconnect();
+    return !isApplied;
+  };
+  const add = async (tx: Transaction): Promise<number> => {
+    const next = Number((await tx.get('n'))?.text() ?? 0) + 1;
+    tx.put('n', String(next));
+    return next;
+  };
+  const reported = await client.transact(add, { markerKey }).catch((error) => error.outcome);
+  expect([reported, await stored()]).toEqual([outcome, after]);
 });

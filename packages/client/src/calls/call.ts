@@ -26,8 +26,8 @@ export interface CallSpec {
   /** Only this endpoint; undefined for any. */
   readonly pinned: string | undefined;
   readonly timeoutMs: number;
-  /** Turns the decoded answer into the caller's result. */
-  readonly finish: (answer: object) => unknown;
+  /** Turns the decoded answer into the caller's result. `earlier` is the outcome of the attempts before this one. */
+  readonly finish: (answer: object, earlier: Outcome) => unknown;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: Error) => void;
 }

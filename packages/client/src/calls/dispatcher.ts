@@ -5,6 +5,7 @@
 import {
   type CallMetadata,
   type MethodDescriptor,
+  type Outcome,
   type ResponseHeader,
   RpcError,
   StatusCode,
@@ -100,7 +101,7 @@ export class Dispatcher implements CallOwner {
     method: UnaryMethod<I, O>,
     request: I,
     options: CallOptions,
-    finish: (answer: O) => R,
+    finish: (answer: O, earlier: Outcome) => R,
     preferLeader = true,
     kind: CallKind = callKind(method, request),
   ): Promise<R> {
@@ -118,7 +119,7 @@ export class Dispatcher implements CallOwner {
           toReader: pinned === undefined ? readKind(this.options.readers, method, request) : undefined,
           pinned,
           timeoutMs,
-          finish: finish as (answer: object) => unknown,
+          finish: finish as CallSpec['finish'],
           resolve: resolve as (result: unknown) => void,
           reject,
         };
@@ -141,7 +142,7 @@ export class Dispatcher implements CallOwner {
   }
 
   /** @throws ClientError if the options are wrong or the call cannot be accepted */
-  private check({ timeoutMs, retry, endpoint, signal }: CallOptions): void {
+  check({ timeoutMs, retry, endpoint, signal }: CallOptions): void {
     if (this.closed || this.finished !== undefined) throw closedError();
     checkSignal(signal);
     if (timeoutMs !== undefined) checkNumber('timeoutMs', timeoutMs, 1, MAX_TIMEOUT_MS);
@@ -291,7 +292,7 @@ export class Dispatcher implements CallOwner {
         this.answeredByOther(call, change);
         return;
       }
-      result = call.spec.finish(answer);
+      result = call.spec.finish(answer, call.outcome);
     } catch (cause) {
       const details = { outcome: outcomeFor(call.spec.kind, 'unknown'), endpoint: state?.endpoint.name, cause };
       this.settle(call).reject(new ClientError('INTERNAL', 'the answer cannot be read', details));

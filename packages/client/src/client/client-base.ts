@@ -8,6 +8,7 @@ import { Cluster } from '../admin/cluster.js';
 import { Ladder } from '../admin/ladder.js';
 import { Maintenance } from '../admin/maintenance.js';
 import { Observers } from '../admin/observers.js';
+import { checkMessage } from '../calls/check-message.js';
 import { Dispatcher } from '../calls/dispatcher.js';
 import { ConnectionWatch } from '../connections/connection-watch.js';
 import type { Credentials } from '../connections/credentials.js';
@@ -15,10 +16,19 @@ import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/en
 import { EndpointPool } from '../connections/endpoint-pool.js';
 import type { Platform } from '../connections/platform.js';
 import { callable, checkSignal, flag, known, type Names, text, wrong } from '../contracts/arguments.js';
-import { CALL_OPTIONS, type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
+import {
+  CALL_OPTIONS,
+  type CallOptions,
+  NO_OPTIONS,
+  optionsOf,
+  WRITE_OPTIONS,
+  type WriteOptions,
+} from '../contracts/call-options.js';
 import { invalidArgument } from '../contracts/client-error.js';
 import { type ClientOptions, type ResolvedClientOptions, resolveOptions } from '../contracts/client-options.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
+import type { GuardScopes } from '../keyspace/guard-scopes.js';
+import { asWriteMethod, GuardedWrites } from '../keyspace/guarded-writes.js';
 import { Keyspace, type KeyspaceDeps } from '../keyspace/keyspace.js';
 import type { TxnSpec } from '../kv/txn.js';
 import type { LeaseKeeper } from '../leases/lease-keeper.js';
@@ -62,6 +72,10 @@ export interface CloseOptions {
   readonly finish?: boolean | undefined;
 }
 
+export interface ClientPlatform extends Platform {
+  readonly scopes: GuardScopes;
+}
+
 interface Core extends KeyspaceDeps {
   readonly options: ResolvedClientOptions;
   readonly platform: Platform;
@@ -98,7 +112,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
    * Creates a client, which connects on its first call.
    * @throws ClientError INVALID_ARGUMENT for wrong endpoints or options
    */
-  constructor(platform: Platform, deps: ClientDeps, options: ClientOptions) {
+  constructor(platform: ClientPlatform, deps: ClientDeps, options: ClientOptions) {
     const core = assemble(platform, known(deps, DEPS), resolveOptions(options));
     super(core, new Uint8Array(0));
     this.core = core;
@@ -123,13 +137,17 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     );
   }
 
-  /** Calls any unary method of the protocol with a message, and returns a message. */
-  call<I extends object, O extends object>(
+  /** Calls any unary method of the protocol with a message, and returns a message. Writes of keys are guarded as usual. */
+  async call<I extends object, O extends object>(
     method: MethodDescriptor<I, O, 'unary'>,
     request: I | WithOpenEnums<I>,
-    options: CallOptions = NO_OPTIONS,
+    options: WriteOptions = NO_OPTIONS,
   ): Promise<O> {
-    return this.core.dispatcher.ask(method, request as I, options);
+    const { dispatcher, writes } = this.core;
+    const write = asWriteMethod(method);
+    if (write === undefined) return await dispatcher.ask(method, request as I, options, WRITE_OPTIONS);
+    const message = checkMessage(method.input, request as I);
+    return await writes.send(write, message, optionsOf(options, WRITE_OPTIONS), (answer) => answer);
   }
 
   /** The id of the cluster that calls go to; undefined until an endpoint has answered, unless `clusterId` was given. */
@@ -173,8 +191,8 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   }
 
   /**
-   * Ends watches and keep-alives, fails pending calls with CANCELLED, releases locks and leaderships, and disconnects.
-   * A lock under which a callback runs stays until that callback or its lease has ended.
+   * Ends watches and keep-alives, fails pending calls with CANCELLED, releases locks and leaderships, deletes registered
+   * keys, and disconnects. A lock under which a callback runs stays until that callback or its lease has ended.
    */
   close(): Promise<void>;
   /** Closes the client. With `finish`, waits for pending calls first. */
@@ -207,7 +225,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   }
 }
 
-function assemble(platform: Platform, deps: ClientDeps, options: ResolvedClientOptions): Core {
+function assemble(platform: ClientPlatform, deps: ClientDeps, options: ResolvedClientOptions): Core {
   const { endpoints, tls, auth: fixed, credentials, token, clusterId, random = Math.random } = deps;
   if (credentials !== undefined && (fixed ?? token) !== undefined) {
     throw invalidArgument('credentials excludes auth and token');
@@ -254,6 +272,7 @@ function assemble(platform: Platform, deps: ClientDeps, options: ResolvedClientO
     platform,
     pool,
     dispatcher,
+    writes: new GuardedWrites(dispatcher, platform.scopes, options.timeoutMs),
     random,
     options,
     connections,

@@ -9,9 +9,11 @@ import { takesTraffic } from './balancer.js';
 import type { Connection } from './connection.js';
 import type { EndpointState } from './endpoint-state.js';
 import { hedged } from './hedge.js';
+import type { Platform } from './platform.js';
 
 export interface ClusterIdentityDeps {
   readonly pinnedId: number | undefined;
+  readonly scopes: Platform['scopes'];
   /** The configured endpoints. */
   readonly states: () => readonly EndpointState[];
   /** Called before `signal` is aborted. */
@@ -125,7 +127,7 @@ export class ClusterIdentity {
     this.history = new AbortController();
     this.revision = 0;
     this.deps.onChange(change);
-    ended.abort(change);
+    this.deps.scopes.outside(() => ended.abort(change));
   }
 
   /** Only the member that has passed the barrier is known to have caught up. */

@@ -18,7 +18,7 @@ import { emitEvent } from '../runtime/emit-event.js';
 import { pickEndpoint, takesTraffic } from './balancer.js';
 import { ClusterIdentity } from './cluster-identity.js';
 import { type CloseReason, Connection } from './connection.js';
-import type { ConnectionWatch } from './connection-watch.js';
+import type { ConnectionEventMap, ConnectionWatch } from './connection-watch.js';
 import { type CredentialsSource, currentCredentials } from './credentials.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
 import { EndpointState, type MemberIdentity, type ReadKind } from './endpoint-state.js';
@@ -87,7 +87,12 @@ export class EndpointPool {
     this.options = options;
     this.states = deps.endpoints.map((endpoint, index) => new EndpointState(endpoint, index));
     this.identity = new ClusterIdentity(
-      { pinnedId: deps.pinnedId, states: () => this.configured, onChange: (change) => this.clusterChanged(change) },
+      {
+        pinnedId: deps.pinnedId,
+        scopes: deps.platform.scopes,
+        states: () => this.configured,
+        onChange: (change) => this.clusterChanged(change),
+      },
       options.dialTimeoutMs,
     );
     this.tracker = new LeaderTracker({ states: () => this.states, onChange: deps.onChange }, options);
@@ -422,7 +427,7 @@ export class EndpointPool {
     else state.lastError = undefined;
     this.tracker.opened(state);
     this.readers.opened();
-    emitEvent(this.deps.connections, 'open', state.endpoint.name);
+    this.announce('open', state.endpoint.name);
     this.deps.onChange();
     if (followLeader) this.dialIdle();
     if (state.role === 'learner') void this.findVoters(state);
@@ -504,9 +509,14 @@ export class EndpointPool {
     this.deps.onChange();
   }
 
+  private announce<Event extends keyof ConnectionEventMap>(event: Event, ...args: ConnectionEventMap[Event]): void {
+    const { platform, connections } = this.deps;
+    platform.scopes.outside(() => emitEvent(connections, event, ...args));
+  }
+
   // The endpoint has no usable connection; it is dialled again later.
   private leave(state: EndpointState, error: Error): void {
-    if (!this.closed) emitEvent(this.deps.connections, state.open ? 'lost' : 'failed', state.endpoint.name, error);
+    if (!this.closed) this.announce(state.open ? 'lost' : 'failed', state.endpoint.name, error);
     const { backoffBaseMs: baseMs, backoffMaxMs: maxMs } = this.options;
     const { random } = this.deps;
     if (state.open && !this.closed) for (const { connection } of this.states) connection?.etcd?.doubtLeader();

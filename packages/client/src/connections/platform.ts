@@ -10,6 +10,8 @@ export interface Platform {
   readonly sha256: (() => PieceHash) | undefined;
   /** Whether endpoints may be unix sockets. Default false. */
   readonly hasUnixSockets?: boolean;
+  /** The scopes of the callbacks of locks and leaderships. */
+  readonly scopes: { outside(work: () => void): void };
 }
 
 export interface GrpcDeps extends TransportDeps {

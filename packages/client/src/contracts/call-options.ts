@@ -22,6 +22,17 @@ export interface CallOptions {
 
 export const CALL_OPTIONS: Names<CallOptions> = { timeoutMs: true, retry: true, endpoint: true, signal: true };
 
+/** What every put, delete and transaction takes. */
+export interface WriteOptions extends CallOptions {
+  /**
+   * Make the write even if the lock or leadership under which it is made no longer stands, for example to report that
+   * loss. Default false.
+   */
+  readonly unguarded?: boolean | undefined;
+}
+
+export const WRITE_OPTIONS: Names<WriteOptions> = { ...CALL_OPTIONS, unguarded: true };
+
 /** The options of a call that has none. */
 export const NO_OPTIONS: CallOptions = {};
 

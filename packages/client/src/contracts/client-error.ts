@@ -22,6 +22,7 @@ export interface ClientErrorDetails {
   readonly compactRevision?: number | undefined;
   readonly waitedFor?: ClientError['waitedFor'];
   readonly clusterChange?: ClusterChange | undefined;
+  readonly lostHold?: string | undefined;
   readonly cause?: unknown;
 }
 
@@ -44,6 +45,8 @@ export class ClientError extends Error {
   readonly waitedFor?: 'answer' | 'connection' | undefined;
   /** Set if the cluster has changed: what was read before, revisions and leases included, is no longer valid. */
   readonly clusterChange?: ClusterChange | undefined;
+  /** For a guarded write that was refused: the `key` of the lock or leadership that no longer stands. */
+  readonly lostHold?: string | undefined;
 
   constructor(code: ClientErrorCode, message: string, details: ClientErrorDetails) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
@@ -54,6 +57,7 @@ export class ClientError extends Error {
     this.compactRevision = details.compactRevision;
     this.waitedFor = details.waitedFor;
     this.clusterChange = details.clusterChange;
+    this.lostHold = details.lostHold;
   }
 }
 

@@ -6,8 +6,10 @@ import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 import type { ClientError } from '../contracts/client-error.js';
 import type { KeyValue } from '../kv/key-value.js';
 import type { Keys } from './keys.js';
-import { Ownership } from './ownership.js';
+import { checkLeased } from './leased-key.js';
+import { Ownership, type OwnershipDeps } from './ownership.js';
 import { type OwnershipOptions, QueueEntry } from './queue-entry.js';
+import { FIRST } from './queue-view.js';
 
 export interface ObserveOptions {
   /** Ends the observation. */
@@ -16,8 +18,16 @@ export interface ObserveOptions {
 
 const OBSERVE_OPTIONS: Names<ObserveOptions> = { signal: true };
 
-/** Held by the leader of an election. As with a lock, the leader sends `fencingToken` with what it writes elsewhere. */
+/** Held by the leader of an election. It guards writes as a lock does, and has a `fencingToken` for other systems. */
 export class Leadership extends Ownership {
+  /**
+   * Calls `work`, and resigns when that has settled. It is like `Lock.run`, but what `work` has started stays guarded after
+   * the resignation, so its writes are refused from then on.
+   */
+  run<T>(work: (leadership: Leadership) => T): Promise<Awaited<T>> {
+    return this.runGuarded(work, false);
+  }
+
   /** Changes the value that observers see. @throws ClientError NOT_FOUND if this client no longer leads */
   async proclaim(value: string): Promise<void> {
     await this.entry.write(value);
@@ -32,26 +42,33 @@ export class Leadership extends Ownership {
 /** Elections by name; see `Client.election`. */
 export class Elections {
   private readonly keyspace: Keys;
+  private readonly ownershipOf: (entry: QueueEntry) => OwnershipDeps;
 
   /** Not for applications: a `Client` creates the instances. */
-  constructor(keyspace: Keys) {
+  constructor(keyspace: Keys, ownershipOf: (entry: QueueEntry) => OwnershipDeps) {
     this.keyspace = keyspace;
+    this.ownershipOf = ownershipOf;
   }
 
   /** Joins the election with `value`, and resolves when this client is the leader. */
   async campaign(name: string, value: string, options: OwnershipOptions = {}): Promise<Leadership> {
-    return new Leadership(await QueueEntry.take(this.keyspace, name, options, { value }));
+    return new Leadership(this.ownershipOf(await QueueEntry.take(this.keyspace, name, options, { value })));
   }
 
-  /** The leader's key and value; undefined if there is no leader. */
+  /**
+   * The leader's key and value; undefined if there is no leader.
+   * @throws ClientError FAILED_PRECONDITION if the oldest key under `name/` has no lease
+   */
   async leader(name: string, options: CallOptions = NO_OPTIONS): Promise<KeyValue | undefined> {
     const { kvs } = await this.keyspace.getAll(`${name}/`, { ...options, ...FIRST });
+    checkLeased(`${name}/`, kvs);
     return kvs[0];
   }
 
   /**
    * Yields the present leader, and then every new leader and proclamation; changes that were compacted meanwhile are
    * left out.
+   * @throws ClientError like `leader`
    */
   async *observe(name: string, options: ObserveOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
     const { signal } = known(options, OBSERVE_OPTIONS);
@@ -62,6 +79,7 @@ export class Elections {
     while (!isAborted(signal)) {
       try {
         const { kvs, header } = await this.keyspace.getAll(prefix, { ...FIRST, revision, signal });
+        checkLeased(prefix, kvs);
         const [leader] = kvs;
         if (leader !== undefined && !isSame(leader, shown)) {
           shown = leader;
@@ -71,6 +89,7 @@ export class Elections {
         for await (const { type, kv } of this.keyspace.watch(leader?.key ?? { prefix }, { startRevision, signal })) {
           revision = kv.modRevision;
           if (type === 'delete' || leader === undefined) break;
+          checkLeased(prefix, [kv]);
           shown = kv;
           yield kv;
         }
@@ -88,5 +107,3 @@ export class Elections {
 function isSame(kv: KeyValue, other: KeyValue | undefined): boolean {
   return kv.createRevision === other?.createRevision && kv.modRevision === other.modRevision;
 }
-
-const FIRST = { sortBy: 'create', order: 'ascend', limit: 1 } as const;

@@ -1,22 +1,14 @@
 // The keys under a prefix, and what is built on keys: watches, locks and elections. A client is the keyspace of all
 // keys. `namespace` returns the keyspace of a prefix, whose keys are given without the prefix.
 import { KVService, type RequestOp } from '@understudy/protocol';
-import { callable, type Names } from '../contracts/arguments.js';
-import { CALL_OPTIONS, type CallOptions, NO_OPTIONS, optionsOf } from '../contracts/call-options.js';
+import { callable } from '../contracts/arguments.js';
+import { NO_OPTIONS, optionsOf, WRITE_OPTIONS, type WriteOptions } from '../contracts/call-options.js';
 import type { ClientError } from '../contracts/client-error.js';
 import { withCode } from '../contracts/cluster-change.js';
 import { KeyPrefix, prefixes } from '../kv/key-prefix.js';
 import { type Bytes, type KeyRange, toBytes } from '../kv/key-range.js';
 import type { KeyValue } from '../kv/key-value.js';
-import {
-  type DeleteFields,
-  deleteRequest,
-  type PutFields,
-  putRequest,
-  type RangeFields,
-  type ReadFields,
-  rangeRequest,
-} from '../kv/kv-requests.js';
+import { deleteRequest, putRequest, rangeRequest } from '../kv/kv-requests.js';
 import {
   type DeleteResult,
   deleteResult,
@@ -38,60 +30,31 @@ import { joinBytes } from '../runtime/bytes.js';
 import { LiveView, type LiveViewDeps, type ViewOptions } from '../watch/live-view.js';
 import type { WatchStreamDeps } from '../watch/watch-stream.js';
 import { Watcher, type WatchOptions } from '../watch/watcher.js';
+import type { UpdateOptions } from './conflicts.js';
 import { Elections } from './election.js';
+import type { Guard } from './guard.js';
+import { DELETE, type GuardedWrites, PUT, TXN } from './guarded-writes.js';
+import {
+  DELETE_OPTIONS,
+  type DeleteOptions,
+  type GetOptions,
+  PUT_OPTIONS,
+  type PutOptions,
+  RANGE_OPTIONS,
+  type RangeOptions,
+  SCAN_OPTIONS,
+  type ScanOptions,
+} from './key-options.js';
 import { Lock } from './lock.js';
+import type { OwnershipDeps } from './ownership.js';
 import { type OwnershipOptions, QueueEntry } from './queue-entry.js';
-import { type UpdateOptions, type Updater, update } from './update.js';
-
-export interface PutOptions extends PutFields, CallOptions {}
-
-const PUT_OPTIONS: Names<PutOptions> = {
-  ...CALL_OPTIONS,
-  lease: true,
-  prevKv: true,
-  ignoreValue: true,
-  ignoreLease: true,
-};
-
-export interface GetOptions extends ReadFields, CallOptions {}
-export interface RangeOptions extends RangeFields, CallOptions {}
-
-const RANGE_OPTIONS: Names<RangeOptions> = {
-  ...CALL_OPTIONS,
-  revision: true,
-  consistency: true,
-  limit: true,
-  sortBy: true,
-  order: true,
-  keysOnly: true,
-  countOnly: true,
-  minModRevision: true,
-  maxModRevision: true,
-  minCreateRevision: true,
-  maxCreateRevision: true,
-};
-
-export interface DeleteOptions extends DeleteFields, CallOptions {}
-
-const DELETE_OPTIONS: Names<DeleteOptions> = { ...CALL_OPTIONS, prevKv: true };
-
-export interface ScanOptions extends ReadFields, CallOptions {
-  /** Leave out the values. */
-  readonly keysOnly?: boolean | undefined;
-  /** Keys that are requested and held at a time. Default 1000. */
-  readonly pageKeys?: number | undefined;
-}
-
-const SCAN_OPTIONS: Names<ScanOptions> = {
-  ...CALL_OPTIONS,
-  revision: true,
-  consistency: true,
-  keysOnly: true,
-  pageKeys: true,
-};
+import { type RegisterOptions, Registration } from './registration.js';
+import { type Transaction, transact } from './transact.js';
+import { type Updater, update } from './update.js';
 
 export interface KeyspaceDeps extends WatchStreamDeps {
   readonly lease: Leases;
+  readonly writes: GuardedWrites;
   /** All watchers that are still running. */
   readonly watchers: Set<Watcher>;
 }
@@ -107,14 +70,17 @@ export class Keyspace {
   readonly election: Elections;
   private readonly deps: KeyspaceDeps;
   private readonly prefix: KeyPrefix;
+  // set in the keyspace through which a lock or a leadership writes
+  private readonly guard: Guard | undefined;
 
   /** Not for applications: a `Client` creates the instances. */
-  constructor(deps: KeyspaceDeps, prefix: Uint8Array) {
+  constructor(deps: KeyspaceDeps, prefix: Uint8Array, guard?: Guard) {
     this.deps = deps;
+    this.guard = guard;
     this.prefix = new KeyPrefix(prefix);
     prefixes.set(this, prefix);
     this.lease = deps.lease;
-    this.election = new Elections(this);
+    this.election = new Elections(this, (entry) => this.ownershipOf(entry));
   }
 
   /**
@@ -135,7 +101,7 @@ export class Keyspace {
     const { prefix } = this;
     const request = prefix.addTo(putRequest(key, value, optionsOf(options, PUT_OPTIONS)));
     const finish = (answer: Parameters<typeof putResult>[0]): PutResult => putResult(prefix.takeOffPut(answer));
-    return await this.deps.dispatcher.call(methods.put, request, options, finish, true, 'write');
+    return await this.deps.writes.send(PUT, request, options, finish, this.guard);
   }
 
   /** Reads one key. */
@@ -186,25 +152,25 @@ export class Keyspace {
     const request = prefix.addToRange(deleteRequest(keys, optionsOf(options, DELETE_OPTIONS)));
     const finish = (answer: Parameters<typeof deleteResult>[0]): DeleteResult =>
       deleteResult(prefix.takeOffDelete(answer));
-    return await this.deps.dispatcher.call(methods.deleteRange, request, options, finish);
+    return await this.deps.writes.send(DELETE, request, options, finish, this.guard);
   }
 
   /** Executes a transaction; without an argument, returns a builder. */
   txn(): TxnBuilder<[], []>;
   txn<const S extends readonly RequestOp[] = [], const F extends readonly RequestOp[] = []>(
     txn: TxnSpec<S, F>,
-    options?: CallOptions,
+    options?: WriteOptions,
   ): Promise<TxnResultOf<S, F>>;
-  txn(txn?: TxnSpec, options?: CallOptions): TxnBuilder<[], []> | Promise<TxnResult> {
+  txn(txn?: TxnSpec, options?: WriteOptions): TxnBuilder<[], []> | Promise<TxnResult> {
     if (txn === undefined) return new TxnBuilder((built, given) => this.carryOut(built, given ?? NO_OPTIONS));
     return this.carryOut(txn, options ?? NO_OPTIONS);
   }
 
-  private async carryOut(txn: TxnSpec, options: CallOptions): Promise<TxnResult> {
+  private async carryOut(txn: TxnSpec, options: WriteOptions): Promise<TxnResult> {
     const { prefix } = this;
     const request = prefix.addToTxn(txnRequest(txn));
     const finish = (answer: Parameters<typeof txnResult>[0]): TxnResult => txnResult(prefix.takeOffTxn(answer));
-    return await this.deps.dispatcher.call(methods.txn, request, optionsOf(options, CALL_OPTIONS), finish);
+    return await this.deps.writes.send(TXN, request, optionsOf(options, WRITE_OPTIONS), finish, this.guard);
   }
 
   /**
@@ -216,12 +182,33 @@ export class Keyspace {
     return update(this, key, change, options);
   }
 
+  /**
+   * Calls `work`, whose reads all see one revision, and then stores its writes together. If another writer has changed a
+   * key that it has read, `work` is called again, so it must have no side effects. Resolves with its result.
+   * @throws ClientError, with `outcome: 'unknown'` if the writes may have been applied (once); or what `work` throws
+   */
+  transact<T>(work: (transaction: Transaction) => T, options: UpdateOptions = {}): Promise<Awaited<T>> {
+    return transact(this, work, options);
+  }
+
+  /**
+   * Stores a key that exists while this process runs, and resolves when it is stored. After a lost lease or a delete, it
+   * is stored again.
+   * @throws ClientError if the first attempt fails; nothing continues then
+   */
+  register(key: Bytes, value: Bytes, options: RegisterOptions = {}): Promise<Registration> {
+    return Registration.open(this, key, value, options);
+  }
+
   /** Reads a key or a range, and keeps it up to date in memory. @throws ClientError if the first read fails */
   view(keys: Bytes | KeyRange, options: ViewOptions = {}): Promise<LiveView> {
     const { deps, prefix } = this;
     const { closed } = LockLeases.of(this.lease);
-    const watch: LiveViewDeps['watch'] = (from, onConnection) =>
-      new Watcher({ ...deps, prefix, onConnection, onEnd: () => {} }, keys, from);
+    const inScope = deps.writes.scopes.capture();
+    const watch: LiveViewDeps['watch'] = (from, listener) => {
+      const onConnection = (isConnected: boolean): void => inScope(() => listener(isConnected));
+      return new Watcher({ ...deps, prefix, onConnection, onEnd: () => {} }, keys, from);
+    };
     return LiveView.open({ keyspace: this, watch, closed, timeoutMs: deps.options.timeoutMs }, keys, options);
   }
 
@@ -238,9 +225,10 @@ export class Keyspace {
    * Waits for the lock of this name, and resolves when it is held. Its lease is kept alive until `release`.
    * @throws ClientError CANCELLED by the signal; NOT_FOUND if the lease ended during the wait, because the cluster
    * could not be reached for that long. In both cases this client has left the queue and may ask again.
+   * FAILED_PRECONDITION if a key under `name/` has no lease.
    */
   async lock(name: string, options: OwnershipOptions = {}): Promise<Lock> {
-    return new Lock(await QueueEntry.take(this, name, options));
+    return new Lock(this.ownershipOf(await QueueEntry.take(this, name, options)));
   }
 
   /**
@@ -262,6 +250,11 @@ export class Keyspace {
   /** Like `lock`, but does not wait: undefined if another client holds the lock or waits for it. */
   async tryLock(name: string, options: OwnershipOptions = {}): Promise<Lock | undefined> {
     const entry = await QueueEntry.takeIfFree(this, name, options);
-    return entry === undefined ? undefined : new Lock(entry);
+    return entry === undefined ? undefined : new Lock(this.ownershipOf(entry));
+  }
+
+  private ownershipOf(entry: QueueEntry): OwnershipDeps {
+    const { deps, prefix } = this;
+    return { entry, writes: deps.writes, keys: new Keyspace(deps, prefix.bytes, entry.guard) };
   }
 }

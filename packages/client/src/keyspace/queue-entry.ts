@@ -2,7 +2,7 @@
 // create revision is the owner. The layout is etcd's, so locks and elections of other clients share the queue. Every
 // step may be repeated safely, so a broken connection loses none.
 import { after, atMost, ENDED, linkSignals, unlessAborted } from '@understudy/waiting';
-import { checkSignal, known, leaseId, type Names, text } from '../contracts/arguments.js';
+import { checkSignal, known, leaseId, type Names, text, wrong } from '../contracts/arguments.js';
 import { abortedError, ClientError } from '../contracts/client-error.js';
 import { prefixes } from '../kv/key-prefix.js';
 import type { LeaseId } from '../kv/kv-requests.js';
@@ -10,10 +10,13 @@ import { compare, op, type TxnSpec } from '../kv/txn.js';
 import type { Ops, TxnResultOf } from '../kv/txn-types.js';
 import { type LockLease, LockLeases } from '../leases/lock-leases.js';
 import { binaryText, compareBytes, encodeText, joinBytes } from '../runtime/bytes.js';
+import { Guard } from './guard.js';
+import type { InScope } from './guard-scopes.js';
 import { KeyTurn } from './key-turn.js';
 import type { Keys } from './keys.js';
-import { LEAVE_MS, QueueExit, TWICE_IS_ONCE } from './queue-exit.js';
-import { type Ahead, QueueView } from './queue-view.js';
+import { checkLeased } from './leased-key.js';
+import { LEAVE_MS, QUEUE_WRITE, QueueExit } from './queue-exit.js';
+import { type Ahead, FIRST, QueueView } from './queue-view.js';
 import { Slots } from './slots.js';
 import { Tenure } from './tenure.js';
 
@@ -55,6 +58,7 @@ export class QueueEntry {
   /** A request of this entry may have created the key, or found it. */
   mayHaveKey = false;
   request = { raftTerm: 0, repeated: false };
+  readonly guard: Guard;
   private readonly keyspace: Keys;
   private readonly prefix: string;
   // undefined if the lease is the caller's
@@ -76,7 +80,8 @@ export class QueueEntry {
     const storedKey = joinBytes(prefixes.get(keyspace) as Uint8Array, encodeText(this.key));
     this.turn = this.ownLease === undefined ? new KeyTurn(binaryText(storedKey)) : undefined;
     const { ownLease, tenure, turn } = this;
-    this.exit = new QueueExit({ keyspace, place: this, storedKey, ownLease, tenure, turn });
+    this.guard = new Guard({ place: this, storedKey, tenure, history: keyspace.clusterSignal });
+    this.exit = new QueueExit({ keyspace, place: this, storedKey, ownLease, tenure, turn, guard: this.guard });
   }
 
   /** Aborted when the place may be lost: the lease or the key is gone, or the client is closed and cannot find out. */
@@ -92,7 +97,7 @@ export class QueueEntry {
   /**
    * Enters the queue, and resolves when this entry is first. Without `campaign`, it is the queue of a lock.
    * @throws ClientError CANCELLED by the signal; NOT_FOUND if the lease ended meanwhile, because no member could be
-   * reached
+   * reached; FAILED_PRECONDITION if a key ahead has no lease
    */
   static async take(keyspace: Keys, name: string, options: OwnershipOptions, campaign?: Campaign): Promise<QueueEntry> {
     let freeSlot = (): void => {};
@@ -210,20 +215,16 @@ export class QueueEntry {
     const txn = {
       compare: [compare.version({ prefix }, '=', 0)],
       success: [op.put(key, '', { lease })],
-      failure: [op.get(key)],
-    };
-    const {
-      succeeded,
-      header,
-      responses: [found],
-    } = await this.enter(txn, signal);
+      failure: [op.get(key), op.get({ prefix }, FIRST)],
+    } as const;
+    const { succeeded, header, responses } = await this.enter(txn, signal);
     if (succeeded) {
       this.createRevision = header.revision;
       return await this.hold(header.revision, signal);
     }
-    const hasKey = found?.type === 'range' && found.result.count > 0;
-    if (hasKey || this.request.repeated) return await this.resolveEarlierAttempt(signal);
-    this.mayHaveKey = false;
+    this.mayHaveKey = responses[0].result.count > 0 || this.request.repeated;
+    checkLeased(prefix, responses[1].result.kvs);
+    if (this.mayHaveKey) return await this.resolveEarlierAttempt(signal);
     this.tenure.end();
     if (ownLease !== undefined) await LockLeases.of(this.keyspace.lease).putBack(ownLease);
     return undefined;
@@ -231,12 +232,7 @@ export class QueueEntry {
 
   // An earlier request or process may have taken the lock. A request may still arrive: only the end of its lease stops it.
   private async resolveEarlierAttempt(signal: AbortSignal): Promise<QueueEntry | undefined> {
-    const { kvs, header } = await this.keyspace.getAll(this.prefix, {
-      sortBy: 'create',
-      order: 'ascend',
-      limit: 1,
-      signal,
-    });
+    const { kvs, header } = await this.keyspace.getAll(this.prefix, { ...FIRST, signal });
     if (kvs[0] !== undefined && compareBytes(kvs[0].key, encodeText(this.key)) === 0) {
       this.createRevision = kvs[0].createRevision;
       return await this.hold(header.revision, signal);
@@ -255,11 +251,13 @@ export class QueueEntry {
   ): Promise<TxnResultOf<S, F>> {
     checkSignal(signal);
     this.mayHaveKey = true;
-    const result = await this.keyspace.txn(txn, { retry: 'safe', signal }).catch((error: ClientError) => {
-      if (error.code !== 'UNAVAILABLE' || error.outcome !== 'unknown') throw error;
-      this.request.repeated = true;
-      return this.keyspace.txn(txn, { ...TWICE_IS_ONCE, signal });
-    });
+    const result = await this.keyspace
+      .txn(txn, { ...QUEUE_WRITE, retry: 'safe', signal })
+      .catch((error: ClientError) => {
+        if (error.code !== 'UNAVAILABLE' || error.outcome !== 'unknown') throw error;
+        this.request.repeated = true;
+        return this.keyspace.txn(txn, { ...QUEUE_WRITE, signal });
+      });
     this.request.raftTerm = result.header.raftTerm;
     return result;
   }
@@ -305,15 +303,16 @@ export class QueueEntry {
     const { key, lease, createRevision } = this;
     const { succeeded, header } = await this.keyspace.txn(
       { compare: [compare.createRevision(key, '=', createRevision)], success: [op.put(key, value, { lease })] },
-      { ...TWICE_IS_ONCE, signal },
+      { ...QUEUE_WRITE, signal },
     );
     if (!succeeded) throw this.gone();
     return header.revision;
   }
 
   /** Calls `work`, and then leaves the queue. Until then, only `leave` or the end of the lease gives the place up. */
-  use<T>(work: () => T): Promise<Awaited<T>> {
-    return this.exit.after(work);
+  use<T>(work: () => T, inScope: InScope): Promise<Awaited<T>> {
+    this.tenure.inListenerScope = inScope;
+    return this.exit.after(() => inScope(work));
   }
 
   /** Leaves the queue, and revokes the lease if this entry created it. */
@@ -334,8 +333,9 @@ export class QueueEntry {
 }
 
 function checkRequest(name: string, options: OwnershipOptions): void {
-  const { signal } = known(options, OWNERSHIP_OPTIONS);
+  const { lease, signal } = known(options, OWNERSHIP_OPTIONS);
   text('name', name);
+  if (lease !== undefined && leaseId(lease) === 0n) throw wrong('lease', lease, 'the id of a lease');
   checkSignal(signal);
 }
 

@@ -6,6 +6,7 @@ import type { Bytes } from '../kv/key-range.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import { type LockLease, LockLeases, RELEASE_MS } from '../leases/lock-leases.js';
 import { sleepInBackground } from '../runtime/timers.js';
+import type { Guard } from './guard.js';
 import type { KeyTurn } from './key-turn.js';
 import type { Keys } from './keys.js';
 import type { Tenure } from './tenure.js';
@@ -14,8 +15,8 @@ import type { Tenure } from './tenure.js';
 export const LEAVE_MS = 500;
 const DELETE_AGAIN_MS = 500;
 
-/** Every step of an entry may be repeated: a second time it changes nothing. */
-export const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
+/** Every step of an entry may be repeated: a second time it changes nothing. No other lock guards it. */
+export const QUEUE_WRITE = { retry: 'at-least-once', unguarded: true } as const;
 
 interface QueueExitDeps {
   readonly keyspace: Keys;
@@ -31,6 +32,7 @@ interface QueueExitDeps {
   readonly ownLease: LockLease | undefined;
   readonly turn: KeyTurn | undefined;
   readonly tenure: Tenure;
+  readonly guard: Guard;
 }
 
 export class QueueExit {
@@ -71,8 +73,8 @@ export class QueueExit {
 
   /** Calls share one attempt, unless that has failed. */
   leave(): Promise<void> {
-    const { tenure } = this.deps;
-    this.left ??= (tenure.wasLost ? this.removeLost() : this.remove()).catch((error: unknown) => {
+    const { tenure, guard } = this.deps;
+    this.left ??= (tenure.wasLost ? this.removeLost() : guard.release(() => this.remove())).catch((error: unknown) => {
       this.left = undefined;
       throw error;
     });
@@ -80,13 +82,21 @@ export class QueueExit {
     return this.left;
   }
 
-  private async remove(): Promise<void> {
+  /** Resolves with whether the cluster has confirmed that the place, or without a callback its lease, was still there. */
+  private async remove(): Promise<boolean> {
     const { ownLease } = this.deps;
     try {
-      await (ownLease === undefined || this.hasOutlivedClient ? this.deleteKey() : this.leases.revoke(ownLease));
+      // In another cluster, the id of the lease may be that of another.
+      if (ownLease === undefined || ownLease.history.aborted || this.hasOutlivedClient) return await this.deleteKey();
+      if (this.inUse === undefined) return await this.leases.revoke(ownLease).then(() => true);
+      // A callback's work is freed only if the key was still there, which a revocation does not tell.
+      const deleted = this.deleteKey();
+      this.leases.retire(ownLease, deleted);
+      return await deleted;
     } catch (error) {
       // The lease has already ended.
       if (!(error instanceof ClientError) || error.code !== 'NOT_FOUND') throw error;
+      return false;
     }
   }
 
@@ -97,16 +107,20 @@ export class QueueExit {
   // The key of a lost place may still exist, as in a recovered cluster. Its lease id may be another's there, so that is
   // not revoked. After any other loss the cluster is probably unreachable, and not worth a long wait.
   private removeLost(): Promise<void> {
-    const deleted = this.deleteKey().catch(() => {});
+    const deleted = this.deleteKey().then(
+      () => {},
+      () => {},
+    );
     const reason: ClientError = this.deps.tenure.signal.reason;
     return reason.clusterChange === undefined ? atMost(LEAVE_MS, deleted) : deleted;
   }
 
-  private async deleteKey(): Promise<void> {
+  private async deleteKey(): Promise<boolean> {
     const { place, turn } = this.deps;
     try {
-      if (place.mayHaveKey && turn?.takeIfFree() !== false) await this.sendDeletion();
+      const isDeleted = place.mayHaveKey && turn?.takeIfFree() !== false && (await this.sendDeletion());
       turn?.pass();
+      return isDeleted;
     } catch (error) {
       // The caller's lease may never end, and until then the key would block the queue.
       if (turn !== undefined && (error as ClientError).retryable) {
@@ -116,18 +130,24 @@ export class QueueExit {
     }
   }
 
-  private async sendDeletion(): Promise<void> {
+  private async sendDeletion(): Promise<boolean> {
     const { keyspace, place, storedKey } = this.deps;
-    if (this.hasOutlivedClient) return await this.leases.sendAfterClose(deletion(storedKey, place.createRevision));
+    if (this.hasOutlivedClient) {
+      await this.leases.sendAfterClose(deletion(storedKey, place.createRevision));
+      return false;
+    }
     // A client that is closing sends only one more request.
-    if (this.isJoining && this.leases.closed.aborted) await keyspace.delete(place.key);
-    else await keyspace.txn(deletion(place.key, place.createRevision || (await this.findRevision())), TWICE_IS_ONCE);
+    if (this.isJoining && this.leases.closed.aborted) {
+      return (await keyspace.delete(place.key, { unguarded: true })).deleted > 0;
+    }
+    const createRevision = place.createRevision || (await this.findRevision());
+    return (await keyspace.txn(deletion(place.key, createRevision), QUEUE_WRITE)).succeeded;
   }
 
   // The branch that deletes nothing makes this a write, which the log puts behind a request to join that is in flight.
   private async findRevision(): Promise<number> {
     const { key } = this.deps.place;
-    const [found] = (await this.deps.keyspace.txn({ ...deletion(key, 0), failure: [op.get(key)] }, TWICE_IS_ONCE))
+    const [found] = (await this.deps.keyspace.txn({ ...deletion(key, 0), failure: [op.get(key)] }, QUEUE_WRITE))
       .responses;
     return found?.type === 'range' ? (found.result.kvs[0]?.createRevision ?? 0) : 0;
   }

@@ -2,6 +2,7 @@
 // whole queue. But entries join only at the end, so what was learned once stays true, and a few single keys are enough.
 import { op } from '../kv/txn.js';
 import type { Keys } from './keys.js';
+import { checkLeased } from './leased-key.js';
 
 export interface Place {
   readonly key: string | Uint8Array;
@@ -17,7 +18,10 @@ export interface Ahead {
   readonly revision: number;
 }
 
-const NEAREST = { sortBy: 'create', order: 'descend', limit: 17, keysOnly: true } as const;
+/** Reads the entry at the head of a queue. */
+export const FIRST = { sortBy: 'create', order: 'ascend', limit: 1 } as const;
+/** With `keysOnly`, etcd 3.7 would leave out the leases. */
+const NEAREST = { sortBy: 'create', order: 'descend', limit: 17 } as const;
 
 const views = new WeakMap<Keys, Map<string, QueueView>>();
 
@@ -84,6 +88,7 @@ export class QueueView {
   private async scan(own: Place, signal: AbortSignal): Promise<Ahead> {
     const options = { ...NEAREST, maxCreateRevision: own.createRevision, signal };
     const { kvs, header } = await this.keyspace.getAll(this.prefix, options);
+    checkLeased(this.prefix, kvs);
     // One transaction may have created several keys, of which the limit has cut some off.
     const completeFrom = (kvs[NEAREST.limit - 1]?.createRevision ?? -1) + 1;
     return { places: kvs, completeFrom, revision: header.revision };

@@ -1,38 +1,63 @@
 // One compare-and-swap, and what became of it if its answer is lost. It is then sent again, since its comparison holds
 // for one attempt at most. If that fails, an attempt can only have been the first change after the read, which the
 // history shows. What the history cannot decide is reported as unknown.
-import { limitTime } from '@understudy/waiting';
+import type { Compare, RequestOp } from '@understudy/protocol';
+import { limitTime, linkSignals } from '@understudy/waiting';
+import type { WriteOptions } from '../contracts/call-options.js';
 import { ClientError } from '../contracts/client-error.js';
-import type { KeyValue } from '../kv/key-value.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import { compareBytes } from '../runtime/bytes.js';
 import type { WatchEvent } from '../watch/watcher.js';
+import { type CheckedOptions, CONFLICT } from './conflicts.js';
+import { lostHoldError } from './guard.js';
 import type { Keys } from './keys.js';
 
 export interface Swap {
-  readonly key: Uint8Array;
-  readonly markerKey: Uint8Array | undefined;
-  /** The key at the revision `readAt`. */
-  readonly old: KeyValue | undefined;
+  /** The comparisons that hold while the keys that were read are as they were at the revision `readAt`. */
+  readonly unchanged: readonly Compare[];
+  readonly writes: readonly RequestOp[];
   readonly readAt: number;
-  /** Null deletes the key. */
-  readonly value: Uint8Array | null;
+  /** The `clusterSignal` of the reads. In another history, the same revision may be that of other values. */
+  readonly history: AbortSignal;
+  /** The only key that is read and written, if it exists; and its new value, or null for a delete. */
+  readonly witness?: { readonly key: Uint8Array; readonly value: Uint8Array | null } | undefined;
+}
+
+interface MarkedSwap extends Swap {
+  readonly markerKey: Uint8Array | undefined;
+  /** The value of the marker. */
+  readonly id: string;
 }
 
 const HISTORY_MS = 10_000;
 
 /**
- * @returns the revision of the write; undefined if it was not applied and never will be
+ * @returns the revision of the write
  * @throws ClientError
  */
-export async function swap(keyspace: Keys, request: Swap, signal: AbortSignal): Promise<number | undefined> {
-  const id = randomId();
+export async function swap(
+  keyspace: Keys,
+  request: Swap,
+  { markerKey, signal, unguarded }: CheckedOptions,
+): Promise<number | typeof CONFLICT> {
+  const link = linkSignals(signal, request.history);
   try {
-    const { succeeded, header } = await keyspace.txn(txnOf(request, id), { retry: 'safe', signal });
-    return succeeded ? header.revision : undefined;
+    return await send(keyspace, { ...request, markerKey, id: randomId() }, { signal: link.signal, unguarded });
+  } catch (error) {
+    if (request.history.aborted && (error as ClientError).outcome === 'not-applied') return CONFLICT;
+    throw error;
+  } finally {
+    link.unlink();
+  }
+}
+
+async function send(keyspace: Keys, request: MarkedSwap, options: WriteOptions): Promise<number | typeof CONFLICT> {
+  try {
+    const { succeeded, header } = await keyspace.txn(txnOf(request), { ...options, retry: 'safe' });
+    return succeeded ? header.revision : CONFLICT;
   } catch (error) {
     if ((error as ClientError).outcome !== 'unknown') throw error;
-    const outcome = await findOutcome(keyspace, request, id, signal).catch((cause: ClientError) => {
+    const outcome = await findOutcome(keyspace, request, options).catch((cause: ClientError) => {
       throw unknownOutcome(cause);
     });
     if (outcome === 'unknown') throw unknownOutcome(error as ClientError);
@@ -40,35 +65,32 @@ export async function swap(keyspace: Keys, request: Swap, signal: AbortSignal): 
   }
 }
 
-function txnOf({ key, markerKey, old, readAt, value }: Swap, id: string): TxnSpec {
-  const unchanged = compare.modRevision(key, '=', old?.modRevision ?? 0);
-  const write = value === null ? op.delete(key) : op.put(key, value, { ignoreLease: old !== undefined });
-  if (markerKey === undefined) return { compare: [unchanged], success: [write] };
+function txnOf({ unchanged, writes, readAt, markerKey, id }: MarkedSwap): TxnSpec {
+  if (markerKey === undefined) return { compare: unchanged, success: writes };
   return {
-    compare: [unchanged, compare.modRevision(markerKey, '<', readAt + 1)],
-    success: [write, op.put(markerKey, id)],
+    compare: [...unchanged, compare.modRevision(markerKey, '<', readAt + 1)],
+    success: [...writes, op.put(markerKey, id)],
   };
 }
 
 async function findOutcome(
   keyspace: Keys,
-  request: Swap,
-  id: string,
-  signal: AbortSignal,
-): Promise<number | undefined | 'unknown'> {
-  const { key, markerKey, old, readAt, value } = request;
-  // "The key is missing" holds again after a delete, so two attempts could both be applied.
-  if (old === undefined && markerKey === undefined) return 'unknown';
+  request: MarkedSwap,
+  options: WriteOptions,
+): Promise<number | typeof CONFLICT | 'unknown'> {
+  const { markerKey, witness, readAt, id } = request;
+  const watchedKey = markerKey ?? witness?.key;
+  if (watchedKey === undefined) return 'unknown';
   // A changed marker stops an attempt that is still on its way.
-  const txn = { ...txnOf(request, id), failure: markerKey === undefined ? [] : [op.put(markerKey, '')] };
-  const { succeeded, header } = await keyspace.txn(txn, { retry: 'at-least-once', signal });
+  const txn = { ...txnOf(request), failure: markerKey === undefined ? [] : [op.put(markerKey, '')] };
+  const { succeeded, header } = await keyspace.txn(txn, { ...options, retry: 'at-least-once' });
   if (succeeded) return header.revision;
-  const first = await firstChange(keyspace, markerKey ?? key, readAt, signal);
+  const first = await firstChange(keyspace, watchedKey, readAt, options.signal);
   if (first === undefined) return 'unknown';
   const { type, kv } = first;
-  if (markerKey !== undefined) return kv.text() === id ? kv.modRevision : undefined;
-  const mayBeOwn = value === null ? type === 'delete' : type === 'put' && compareBytes(kv.value, value) === 0;
-  return mayBeOwn ? 'unknown' : undefined;
+  if (markerKey !== undefined) return kv.text() === id ? kv.modRevision : CONFLICT;
+  const mayBeOwn = witness?.value ? type === 'put' && compareBytes(kv.value, witness.value) === 0 : type === 'delete';
+  return mayBeOwn ? 'unknown' : CONFLICT;
 }
 
 /** Undefined if it does not arrive in time. */
@@ -76,7 +98,7 @@ async function firstChange(
   keyspace: Keys,
   key: Uint8Array,
   afterRevision: number,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<WatchEvent | undefined> {
   const limit = limitTime(HISTORY_MS, signal);
   try {
@@ -91,6 +113,7 @@ async function firstChange(
 }
 
 function unknownOutcome(cause: ClientError): ClientError {
+  if (cause.lostHold !== undefined) return lostHoldError(cause.lostHold, 'unknown', cause);
   return new ClientError(cause.code, cause.message, { ...cause, outcome: 'unknown', retryable: false, cause });
 }
 

@@ -11,6 +11,8 @@ import type { Keys } from './keys.js';
 export class Tenure {
   /** Set after a slow grant: the remaining time of the lease is known only from a renewal. */
   readonly renewed: Promise<unknown> | undefined;
+  /** The listeners of `lostSignal` are work of the owner's callback, wherever the loss is noticed. */
+  inListenerScope = (abort: () => void): void => abort();
   private readonly leases: Leases;
   private readonly lost = new AbortController();
   private checkedSignal: AbortSignal | undefined = undefined;
@@ -74,7 +76,7 @@ export class Tenure {
   lose(reason: unknown): void {
     if (this.cleanups === undefined) return;
     this.end();
-    this.lost.abort(reason);
+    this.inListenerScope(() => this.lost.abort(reason));
   }
 
   /** Stops tracking the lock; `lostSignal` no longer fires. */

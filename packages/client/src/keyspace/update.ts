@@ -1,39 +1,24 @@
-// Read, change, compare-and-swap, until no other writer was faster. A round is repeated only if its write was certainly
-// not applied, so a change is never applied twice.
-import { isAborted, linkSignals, sleep } from '@understudy/waiting';
-import { callable, checkSignal, known, type Names } from '../contracts/arguments.js';
-import { ClientError, invalidArgument } from '../contracts/client-error.js';
-import { checkNumber } from '../contracts/client-options.js';
-import { type Bytes, toBytes } from '../kv/key-range.js';
+// An atomic read-modify-write of one key.
+import { isAborted } from '@understudy/waiting';
+import { callable } from '../contracts/arguments.js';
+import { invalidArgument } from '../contracts/client-error.js';
+import { type Bytes, copyBytes } from '../kv/key-range.js';
 import { KeyValue } from '../kv/key-value.js';
+import { compare, op } from '../kv/txn.js';
 import { binaryText, compareBytes } from '../runtime/bytes.js';
+import { type CheckedOptions, CONFLICT, checkOptions, retryConflicts, type UpdateOptions } from './conflicts.js';
 import type { Keys } from './keys.js';
 import { type Slot, Slots } from './slots.js';
 import { type Swap, swap } from './swap.js';
 
-export interface UpdateOptions {
-  /**
-   * A second key, which is overwritten with a random id along with the first. After a lost answer, it tells this update
-   * from another that wrote the same value. Default: none, and such an update fails with `outcome: 'unknown'`.
-   */
-  readonly markerKey?: Bytes | undefined;
-  /** After this many conflicts, the update fails with `ABORTED`, and has changed nothing. Default: no limit. */
-  readonly maxAttempts?: number | undefined;
-  /** Ends the update. Without it, each request has the client's `timeoutMs`. */
-  readonly signal?: AbortSignal | undefined;
-}
-
 /** Returns the new value, null to delete the key, or undefined to leave it as it is. */
 export type Updater = (kv: KeyValue | undefined) => Bytes | null | undefined | Promise<Bytes | null | undefined>;
 
-interface Update extends Pick<Swap, 'key' | 'markerKey'> {
+interface Update {
+  readonly key: Uint8Array;
   readonly change: Updater;
   readonly slot: Slot;
 }
-
-const UPDATE_OPTIONS: Names<UpdateOptions> = { markerKey: true, maxAttempts: true, signal: true };
-/** The longest pause after a conflict. */
-const MAX_BACKOFF_MS = 50;
 
 /** The callers of one keyspace take turns, so that they do not conflict with each other. */
 const turns = new Slots(1);
@@ -42,64 +27,48 @@ export async function update(
   keyspace: Keys,
   givenKey: Bytes,
   change: Updater,
-  options: UpdateOptions,
+  givenOptions: UpdateOptions,
 ): Promise<KeyValue | undefined> {
-  const { signal, maxAttempts } = known(options, UPDATE_OPTIONS);
-  if (maxAttempts !== undefined) checkNumber('maxAttempts', maxAttempts, 1, Number.MAX_SAFE_INTEGER);
-  const key = copy(givenKey, 'key');
-  const markerKey = options.markerKey === undefined ? undefined : copy(options.markerKey, 'markerKey');
-  if (markerKey !== undefined && compareBytes(key, markerKey) === 0)
+  const options = checkOptions(givenOptions);
+  const key = copyBytes(givenKey, 'key');
+  if (options.markerKey !== undefined && compareBytes(key, options.markerKey) === 0)
     throw invalidArgument('markerKey is the key itself');
   callable('change', change);
-  checkSignal(signal);
-  const slot = await turns.take(keyspace, binaryText(key), signal);
+  const slot = await turns.take(keyspace, binaryText(key), options.signal);
   try {
-    for (let conflicts = 0; ; conflicts += 1) {
-      const result = await round(keyspace, { key, markerKey, change, slot }, signal);
-      if (result !== 'conflict') return result;
-      if (conflicts + 1 === maxAttempts) {
-        const text = `another writer changed the key during each of ${maxAttempts} attempts`;
-        throw new ClientError('ABORTED', text, { outcome: 'not-applied', retryable: true });
-      }
-      await sleep(Math.random() * Math.min(MAX_BACKOFF_MS, 2 ** conflicts), signal ?? keyspace.clusterSignal);
-    }
+    return await retryConflicts(keyspace, options, () => attempt(keyspace, { key, change, slot }, options));
   } finally {
     slot.free();
   }
 }
 
-async function round(
+async function attempt(
   keyspace: Keys,
-  { key, markerKey, change, slot }: Update,
-  signal: AbortSignal | undefined,
-): Promise<KeyValue | undefined | 'conflict'> {
-  // In another history, the same revision may be that of another value.
+  { key, change, slot }: Update,
+  options: CheckedOptions,
+): Promise<KeyValue | undefined | typeof CONFLICT> {
+  const { signal } = options;
   const history = keyspace.clusterSignal;
   const { kv: old, header } = await keyspace.get(key, { signal }).catch((error: unknown) => {
     // Otherwise the timeouts of the waiters would add up.
     if (!isAborted(signal)) slot.rejectWaiters(error);
     throw error;
   });
-  if (isAborted(history)) return 'conflict';
+  if (isAborted(history)) return CONFLICT;
   const changed = await change(old);
   if (changed === undefined || (changed === null && old === undefined)) return old;
-  const value = changed === null ? null : copy(changed, 'the new value');
-  const link = linkSignals(signal, history);
-  try {
-    const revision = await swap(keyspace, { key, markerKey, old, readAt: header.revision, value }, link.signal);
-    if (revision === undefined) return 'conflict';
-    if (value === null) return undefined;
-    const { createRevision = revision, version = 0, lease = 0n } = old ?? {};
-    return new KeyValue({ key, value, createRevision, modRevision: revision, version: version + 1, lease });
-  } catch (error) {
-    if (history.aborted && (error as ClientError).outcome === 'not-applied') return 'conflict';
-    throw error;
-  } finally {
-    link.unlink();
-  }
-}
-
-// The caller may reuse its buffers.
-function copy(bytes: Bytes, name: string): Uint8Array {
-  return new Uint8Array(toBytes(bytes, name));
+  const value = changed === null ? null : copyBytes(changed, 'the new value');
+  const request: Swap = {
+    unchanged: [compare.modRevision(key, '=', old?.modRevision ?? 0)],
+    writes: [value === null ? op.delete(key) : op.put(key, value, { ignoreLease: old !== undefined })],
+    readAt: header.revision,
+    history,
+    // "The key is missing" holds again after a delete, so two attempts could both be applied.
+    witness: old === undefined ? undefined : { key, value },
+  };
+  const revision = await swap(keyspace, request, options);
+  if (revision === CONFLICT) return CONFLICT;
+  if (value === null) return undefined;
+  const { createRevision = revision, version = 0, lease = 0n } = old ?? {};
+  return new KeyValue({ key, value, createRevision, modRevision: revision, version: version + 1, lease });
 }

@@ -27,6 +27,11 @@ export function toBytes(value: Bytes, name = 'key'): Uint8Array {
   throw wrong(name, value, 'text or bytes');
 }
 
+/** For bytes that are needed after the call has returned, since the caller may reuse its buffers. */
+export function copyBytes(value: Bytes, name: string): Uint8Array {
+  return new Uint8Array(toBytes(value, name));
+}
+
 // Also accepts arrays of another realm, for which `instanceof` is false, as in some test runners.
 function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';

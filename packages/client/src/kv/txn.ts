@@ -17,7 +17,7 @@ import {
   type TxnRequest,
 } from '@understudy/protocol';
 import { choice, known, leaseId, type Names, whole, wrong } from '../contracts/arguments.js';
-import type { CallOptions } from '../contracts/call-options.js';
+import type { WriteOptions } from '../contracts/call-options.js';
 import { type Bytes, type KeyRange, toBytes, toWireRange } from './key-range.js';
 import {
   type DeleteFields,
@@ -128,12 +128,12 @@ function isOperation(part: RequestOp): boolean {
  * each is for calls whose `this` is not known to be a builder, as with `bind` or `Pick`.
  */
 export class TxnBuilder<_Success extends Ops = Ops, _Failure extends Ops = Ops> {
-  private readonly send: (txn: TxnSpec, options: CallOptions | undefined) => Promise<TxnResult>;
+  private readonly send: (txn: TxnSpec, options: WriteOptions | undefined) => Promise<TxnResult>;
   private readonly compares: Compare[] = [];
   private readonly success: RequestOp[] = [];
   private readonly failure: RequestOp[] = [];
 
-  constructor(send: (txn: TxnSpec, options: CallOptions | undefined) => Promise<TxnResult>) {
+  constructor(send: (txn: TxnSpec, options: WriteOptions | undefined) => Promise<TxnResult>) {
     this.send = send;
   }
 
@@ -166,9 +166,9 @@ export class TxnBuilder<_Success extends Ops = Ops, _Failure extends Ops = Ops> 
   }
 
   /** Executes the transaction. @throws ClientError */
-  commit<S extends Ops, F extends Ops>(this: TxnBuilder<S, F>, options?: CallOptions): Promise<TxnResultOf<S, F>>;
-  commit(options?: CallOptions): Promise<TxnResultOf<Ops, Ops>>;
-  commit(options?: CallOptions): Promise<TxnResult> {
+  commit<S extends Ops, F extends Ops>(this: TxnBuilder<S, F>, options?: WriteOptions): Promise<TxnResultOf<S, F>>;
+  commit(options?: WriteOptions): Promise<TxnResultOf<Ops, Ops>>;
+  commit(options?: WriteOptions): Promise<TxnResult> {
     const txn = { compare: this.compares, success: this.success, failure: this.failure };
     return this.send(txn, options);
   }

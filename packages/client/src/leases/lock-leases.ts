@@ -38,7 +38,8 @@ export class LockLeases {
   private readonly leases: Leases;
   private readonly history: () => AbortSignal;
   private readonly closing = new AbortController();
-  private readonly releases: (() => Promise<void>)[] = [];
+  private readonly releases: (() => Promise<unknown>)[] = [];
+  private readonly retiring = new Set<Promise<void>>();
   private spares: LockLease[] = [];
   // callers that wait for a grant: a later one with a spare lease would overtake them
   private waiting = 0;
@@ -88,13 +89,24 @@ export class LockLeases {
 
   /** Deletes its keys too. @throws ClientError */
   async revoke(lease: LockLease): Promise<void> {
-    if (this.needsSpare(lease)) {
-      this.create(lease.ttl).then(
-        (spare) => this.putBack(spare),
-        () => {},
-      );
-    }
+    this.grantSpare(lease);
     await this.leases.revoke(lease.id, RETRY);
+  }
+
+  /** Revokes a lease in the background, once the deletion of its key has settled. */
+  retire(lease: LockLease, deletion: Promise<unknown>): void {
+    this.grantSpare(lease);
+    const revoked = Promise.allSettled([deletion]).then(() => this.discard(lease));
+    this.retiring.add(revoked);
+    void revoked.then(() => this.retiring.delete(revoked));
+  }
+
+  private grantSpare(used: LockLease): void {
+    if (!this.needsSpare(used)) return;
+    this.create(used.ttl).then(
+      (spare) => this.putBack(spare),
+      () => {},
+    );
   }
 
   /** For a lease that has never had a key, and that no request in flight names. */
@@ -105,11 +117,12 @@ export class LockLeases {
 
   async close(): Promise<void> {
     this.closing.abort(closedError());
-    await Promise.all(this.spares.map((spare) => this.discard(spare, CLOSE_MS)));
+    const discarded = this.spares.map((spare) => this.discard(spare, CLOSE_MS));
+    await Promise.all([...discarded, ...[...this.retiring].map((revoked) => atMost(CLOSE_MS, revoked))]);
   }
 
-  /** For an entry that was still in its queue when `closed` was aborted. */
-  releaseAtClose(release: () => Promise<void>): void {
+  /** For an entry or a registration that still had its key when `closed` was aborted. */
+  releaseAtClose(release: () => Promise<unknown>): void {
     this.releases.push(release);
   }
 

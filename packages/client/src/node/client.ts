@@ -1,18 +1,20 @@
 // The client in Node.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
-import { ClientBase, type ClientDeps } from '../client/client-base.js';
-import type { Platform } from '../connections/platform.js';
+import { ClientBase, type ClientDeps, type ClientPlatform } from '../client/client-base.js';
 import type { ClientOptions } from '../contracts/client-options.js';
 import { GrpcTransport } from '../grpc/grpc-transport.js';
+import { GuardScopes } from '../keyspace/guard-scopes.js';
 import { rotatingLookup } from './rotating-lookup.js';
 import { openSocket } from './socket.js';
 
-const NODE: Platform = {
+const NODE: ClientPlatform = {
   openSocket,
   openGrpc: (deps, options) => new GrpcTransport(rotatingLookup(deps.endpoint, deps.attempt), deps, options),
   sha256: () => createHash('sha256'),
   hasUnixSockets: true,
+  scopes: new GuardScopes(new AsyncLocalStorage()),
 };
 
 /** A connection to a cluster: the keyspace of all keys, and calls about leases, members and users. */

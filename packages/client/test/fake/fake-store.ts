@@ -103,12 +103,16 @@ export class FakeStore {
   }
 
   txn(request: TxnRequest, header: ResponseHeader): TxnResponse {
-    const succeeded = request.compare.every((each) => this.holds(each));
     const events: Event[] = [];
-    const inner = { clusterId: 0, memberId: 0, revision: this.revision, raftTerm: 0 };
-    const responses = (succeeded ? request.success : request.failure).map((op) => this.carryOut(op, inner, events));
+    const answer = this.stageTxn(request, { clusterId: 0, memberId: 0, revision: this.revision, raftTerm: 0 }, events);
     this.commit(events);
-    return { header: { ...header, revision: this.revision }, succeeded, responses };
+    return { ...answer, header: { ...header, revision: this.revision } };
+  }
+
+  private stageTxn(request: TxnRequest, header: ResponseHeader, events: Event[]): TxnResponse {
+    const succeeded = request.compare.every((each) => this.holds(each));
+    const responses = (succeeded ? request.success : request.failure).map((op) => this.carryOut(op, header, events));
+    return { header, succeeded, responses };
   }
 
   private carryOut(op: RequestOp, header: ResponseHeader, events: Event[]): ResponseOp {
@@ -117,6 +121,7 @@ export class FakeStore {
     if (op.requestDeleteRange !== undefined) {
       return { responseDeleteRange: this.stageDelete(op.requestDeleteRange, header, events) };
     }
+    if (op.requestTxn !== undefined) return { responseTxn: this.stageTxn(op.requestTxn, header, events) };
     throw etcdError('tooManyOps');
   }
 
