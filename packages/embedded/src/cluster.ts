@@ -1,4 +1,5 @@
 /** What `join` returns. It checks the arguments; the parts in `coordination` do the work. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { once, setMaxListeners } from 'node:events';
 import { Client } from '@understudy/client';
 import { atMost, linkSignals, sleep, unlessAborted } from '@understudy/waiting';
@@ -40,7 +41,7 @@ export interface ValueOptions {
 }
 
 export interface LeaveOptions {
-  /** With `dir`: this copy will not come back, so it hands over its vote. Without `dir` it always does. */
+  /** This copy will not come back, so it hands over its vote. With temporary data it always does. */
   readonly forGood?: boolean | undefined;
   /** How long running jobs may take to finish before their signals are aborted. Default 5,000. */
   readonly jobTimeoutMs?: number | undefined;
@@ -143,9 +144,10 @@ export class Cluster implements AsyncDisposable {
    */
   onGeneration(listener: (event: GenerationEvent) => unknown): () => void {
     checkFunction('the argument of onGeneration', listener);
+    const bound = AsyncLocalStorage.bind(listener);
     const tell = (event: GenerationEvent): void => {
       Promise.resolve(event)
-        .then(listener)
+        .then(bound)
         .catch((err: unknown) => this.#context.logger.error({ err }, 'the listener of onGeneration has thrown'));
     };
     const { generation } = this.#link.status;
@@ -188,6 +190,9 @@ export class Cluster implements AsyncDisposable {
    * Waits for the lock, calls `work`, and releases the lock when that has settled. The callers of one process are served
    * in order. A request that has waited a whole TTL behind the callback that started it gets `invalid-argument`.
    *
+   * Writes of values and of `client` from `work`, and from what it starts, take effect only while the lock is held. After
+   * a confirmed release they are ordinary writes.
+   *
    * @throws ClusterError `unavailable`, `stopped` or `invalid-argument`; the reason of the signal; or what `work` throws
    */
   async lock<T>(name: string, work: (hold: Hold) => T, options: LockOptions = {}): Promise<Awaited<T>> {
@@ -207,7 +212,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Calls `work` each time that this copy becomes the leader of `name`. It leads until the signal is aborted, also if
-   * `work` returns. If `work` throws, the error is logged, and the copy steps down and stands again.
+   * `work` returns. If `work` throws, the error is logged, and the copy steps down and stands again. Its writes are
+   * guarded as those under a lock are, and stay refused after the end of that term.
    */
   lead(name: string, work: (hold: Hold) => unknown, options: LeadOptions = {}): Leader {
     this.#checkCall('lead', name, work);
@@ -261,7 +267,7 @@ export class Cluster implements AsyncDisposable {
    * Lets running jobs finish. Then aborts the signals of all callbacks, waits up to 5 s for them, and ends the member. The lock
    * of a callback that still runs is kept until its TTL is over.
    *
-   * Without `dir`, the member first hands its vote and data over. Afterwards nothing of this package keeps the
+   * With temporary data, the member first hands its vote and data over. Afterwards nothing of this package keeps the
    * process alive.
    */
   leave(options: LeaveOptions = {}): Promise<void> {

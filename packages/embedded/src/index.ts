@@ -8,5 +8,5 @@ export type { CronOptions, Job, JobRun, RunCoordinator } from './coordination/jo
 export type { Leader, LeadOptions } from './coordination/leader.js';
 export type { Hold, LockOptions } from './coordination/locks.js';
 export type { TryLockResult } from './coordination/named-locks.js';
-export type { SharedValue } from './coordination/shared-value.js';
+export type { SharedValue, WriteOptions } from './coordination/shared-value.js';
 export { join } from './join.js';

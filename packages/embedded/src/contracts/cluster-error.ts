@@ -5,7 +5,7 @@
  * - `cannot-start`: the member's port, directory or program cannot be used.
  * - `unavailable`: no majority answered in time, or the store refuses writes. Nothing was changed.
  * - `outcome-unknown`: an update was sent, and may or may not have been made.
- * - `lost`: the reason of a signal whose lock or leadership may be another copy's by now.
+ * - `lost`: a lock or leadership may be another copy's by now. It is the reason of a signal, or a write has changed nothing.
  * - `stopped`: `leave`, `stop` or `closeValue` was called.
  */
 export type ClusterErrorCode =

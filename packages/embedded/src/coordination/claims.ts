@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { compare, type Keyspace, op } from '@understudy/client';
-import { REPEATABLE } from './context.js';
+import { REPEATABLE, UNGUARDED } from './context.js';
 
 export class Claim {
   readonly #keys: Keyspace;
@@ -30,7 +30,7 @@ export class Claim {
     let condition = compare.value(key, '<', this.#due);
     for (;;) {
       const txn = { compare: [condition], success: [op.put(key, this.#value)], failure: [op.get(key)] } as const;
-      const result = await this.#keys.txn(txn, REPEATABLE);
+      const result = await this.#keys.txn(txn, { ...REPEATABLE, ...UNGUARDED });
       if (result.succeeded) return true;
       const found = result.responses[0].result.kvs[0]?.text();
       if (found !== undefined && found >= this.#due) return found === this.#value;

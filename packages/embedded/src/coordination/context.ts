@@ -29,6 +29,8 @@ export const RETRY_MS = 500;
 
 /** For a call that changes nothing the second time. */
 export const REPEATABLE = { retry: 'at-least-once' } as const;
+/** For this package's own writes, which no lock of the app guards, although its callback may have started them. */
+export const UNGUARDED = { unguarded: true } as const;
 
 /** No name is a prefix of another's key, as `a` would be of `a/b`. */
 export function keyOf(kind: string, name: string): string {

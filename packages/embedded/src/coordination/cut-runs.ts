@@ -1,6 +1,6 @@
 /** The due times of a job whose runs `leave` has aborted, until another copy takes them over. */
 import { linkSignals, sleep } from '@understudy/waiting';
-import type { Context } from './context.js';
+import { type Context, UNGUARDED } from './context.js';
 import { WatchedValue } from './shared-value.js';
 
 /** If no copy takes them, only the latest are kept. */
@@ -21,7 +21,7 @@ export class CutRuns {
 
   /** @throws ClusterError */
   async add(due: Date): Promise<void> {
-    await this.#times.update((times) => [...times, due.getTime()].slice(-MAX_RUNS));
+    await this.#times.update((times) => [...times, due.getTime()].slice(-MAX_RUNS), UNGUARDED);
   }
 
   /** Undefined if another copy was faster. @throws ClusterError */
@@ -30,7 +30,7 @@ export class CutRuns {
     await this.#times.update(([first, ...rest]) => {
       taken = first;
       return rest;
-    });
+    }, UNGUARDED);
     return taken === undefined ? undefined : new Date(taken);
   }
 

@@ -3,7 +3,7 @@
  * then. So the first lock of each term raises the epoch to the clock, and an epoch is valid only for requests of its term.
  */
 import { compare, op } from '@understudy/client';
-import { type Context, REPEATABLE } from './context.js';
+import { type Context, REPEATABLE, UNGUARDED } from './context.js';
 
 export interface Epoch {
   readonly base: number;
@@ -46,7 +46,7 @@ export async function currentEpoch(context: Context, floor: number, signal: Abor
         compare: [compare.modRevision(EPOCH_KEY, '=', epoch?.modRevision ?? 0)],
         success: [op.put(EPOCH_KEY, String(next)), op.put(VALIDITY_KEY, JSON.stringify({ clusterId, raftTerm }))],
       },
-      { ...REPEATABLE, signal },
+      { ...REPEATABLE, ...UNGUARDED, signal },
     );
   }
 }

@@ -3,7 +3,7 @@ import { compare, op } from '@understudy/client';
 import { atMost, linkSignals, sleep, unlessAborted } from '@understudy/waiting';
 import { wrong } from '../contracts/arguments.js';
 import { Claim } from './claims.js';
-import { type Context, endedBy, GRACE_MS, keyOf, REPEATABLE, RETRY_MS, stopped } from './context.js';
+import { type Context, endedBy, GRACE_MS, keyOf, REPEATABLE, RETRY_MS, stopped, UNGUARDED } from './context.js';
 import { CutRuns } from './cut-runs.js';
 import { Schedule } from './schedule.js';
 
@@ -143,7 +143,7 @@ export class CronJob implements Job {
       if (own !== undefined && own === kvs[0]) return new Date(own.text());
       const { succeeded } = await keys.txn(
         { compare: [compare.modRevision(key, '=', own?.modRevision ?? 0)], success: [op.put(key, now.toISOString())] },
-        { ...REPEATABLE, signal },
+        { ...REPEATABLE, ...UNGUARDED, signal },
       );
       if (succeeded) return now;
     }

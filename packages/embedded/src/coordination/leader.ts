@@ -59,7 +59,8 @@ export function lead(
       const endTerm = (): void => turn.abort(stopped(what));
       try {
         const serve = (hold: Hold): Promise<boolean> => termUnlessAbandoned(hold).finally(endTerm);
-        const ok = await locks.run(keyOf('leaders', name), what, serve, { ttlSeconds, ends: turn.signal });
+        const options = { kind: 'leadership', ttlSeconds, ends: turn.signal } as const;
+        const ok = await locks.run(keyOf('leaders', name), what, serve, options);
         if (!ok) await sleep(AFTER_ERROR_MS, signal);
       } catch (error) {
         if (!signal.aborted) context.logger.warn({}, (error as ClusterError).message);

@@ -1,6 +1,7 @@
-/** Runs a callback while a lock of the client is held. Leaders are built on it too. */
-import type { ClientError, Lock } from '@understudy/client';
-import { linkSignals } from '@understudy/waiting';
+/** Runs a callback while a lock or a leadership of the client is held. The client guards the callback's writes. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { ClientError, Leadership, Lock, OwnershipOptions } from '@understudy/client';
+import { checkedOnRead, linkSignals, onAbort } from '@understudy/waiting';
 import { ClusterError } from '../contracts/cluster-error.js';
 import type { Context } from './context.js';
 import type { Lease, LeasePool } from './lease-pool.js';
@@ -8,7 +9,7 @@ import type { Tokens } from './tokens.js';
 
 /** What the callback of a lock or a leader gets. */
 export interface Hold {
-  /** Greater than that of every earlier holder. Send it with each write, and let the receiver refuse lower ones. */
+  /** Greater than that of every earlier holder. Send it with each write to another system, which refuses lower ones. */
   readonly token: number;
   /** Aborted when the hold may be lost, and when this copy leaves. Reading `aborted` looks at the clock. */
   readonly signal: AbortSignal;
@@ -26,8 +27,8 @@ export interface LockOptions {
 export interface RunOptions extends LockOptions {
   /** Ends the wait too, and is passed on to the callback's signal. */
   readonly ends?: AbortSignal;
-  /** Throws `LockBusy` instead of waiting. */
-  readonly ifFree?: boolean;
+  /** Default `lock`. `lock-if-free` throws `LockBusy` instead of waiting. A `leadership` never frees its work. */
+  readonly kind?: 'lock' | 'lock-if-free' | 'leadership';
   /** Called with the error if the cluster fails the request. */
   readonly onUnavailable?: (error: ClusterError) => void;
 }
@@ -37,7 +38,7 @@ export class LockBusy extends Error {}
 export const DEFAULT_TTL_SECONDS = 10;
 
 interface Taken {
-  readonly lock: Lock;
+  readonly lock: Lock | Leadership;
   readonly lease: Lease;
   readonly token: number;
 }
@@ -81,15 +82,14 @@ export class Locks {
   }
 
   async #take(key: string, what: string, options: RunOptions, signal: AbortSignal): Promise<Taken> {
-    const { keys, explain } = this.#context;
-    const { ttlSeconds = DEFAULT_TTL_SECONDS, ifFree, onUnavailable } = options;
+    const { explain } = this.#context;
+    const { ttlSeconds = DEFAULT_TTL_SECONDS, kind, onUnavailable } = options;
     for (;;) {
       signal.throwIfAborted();
       let lease: Lease | undefined;
       try {
         lease = await this.#leases.take(ttlSeconds, signal);
-        const request = { lease: lease.keeper.id, signal };
-        const lock = await (ifFree ? keys.tryLock(key, request) : keys.lock(key, request));
+        const lock = await this.#request(key, kind, { lease: lease.keeper.id, signal });
         if (lock === undefined) {
           this.#leases.putBack(lease);
           break;
@@ -106,7 +106,7 @@ export class Locks {
         const { code, outcome, clusterChange } = error as ClientError;
         if (code === 'NOT_FOUND' || clusterChange !== undefined) continue;
         // An attempt without an answer ends with its lease.
-        if (ifFree && lease !== undefined && code === 'UNAVAILABLE' && outcome === 'unknown') continue;
+        if (kind === 'lock-if-free' && lease !== undefined && code === 'UNAVAILABLE' && outcome === 'unknown') continue;
         const failure = explain(`${what} was not taken`, error);
         onUnavailable?.(failure);
         throw failure;
@@ -115,26 +115,33 @@ export class Locks {
     throw new LockBusy();
   }
 
+  #request(key: string, kind: RunOptions['kind'], options: OwnershipOptions): Promise<Lock | Leadership | undefined> {
+    const { keys } = this.#context;
+    if (kind === 'leadership') return keys.election.campaign(key, '', options);
+    return kind === 'lock-if-free' ? keys.tryLock(key, options) : keys.lock(key, options);
+  }
+
   async #returnLease({ lock, lease }: Taken): Promise<void> {
     const drop = (): Promise<void> => this.#leases.drop(lease);
     // The first attempt of a repeated request may still arrive, and would hold the lock for as long as the lease lives.
     if (lock.lostSignal.aborted || lock.request.repeated) await drop();
     // This joins the release that `run` has begun.
-    else void lock.release().then(() => this.#leases.putBack(lease), drop);
+    else void lock[Symbol.asyncDispose]().then(() => this.#leases.putBack(lease), drop);
   }
 }
 
+/** To be called in the scope of the callback: the listeners of its signal are guarded too, whoever aborts it. */
 function holdOf({ lock, token }: Taken, what: string, stop: AbortController): Hold {
   const { lostSignal } = lock;
-  const { signal } = stop;
+  const ended = new AbortController();
+  onAbort(
+    stop.signal,
+    AsyncLocalStorage.bind(() => ended.abort(stop.signal.reason)),
+  );
   lostSignal.addEventListener('abort', () => {
     stop.abort(new ClusterError('lost', `${what} may be another copy's by now`, lostSignal.reason));
   });
-  // Reading the client's signal looks at the clock, and calls that listener if the time is over.
-  const aborted = (): boolean => lostSignal.aborted || Reflect.get(AbortSignal.prototype, 'aborted', signal);
-  const throwIfAborted = (): void => {
-    if (aborted()) throw signal.reason;
-  };
-  Object.defineProperties(signal, { aborted: { get: aborted }, throwIfAborted: { value: throwIfAborted } });
-  return { token, signal, held: () => lock.held() };
+  const held = (): boolean => lock.held();
+  // `held` looks at the clock, and calls that listener if the time is over.
+  return { token, signal: checkedOnRead(ended.signal, held), held };
 }

@@ -67,7 +67,7 @@ export class NamedLocks {
     options.signal?.throwIfAborted();
     if (this.#turns.isTaken(name)) return { acquired: false };
     try {
-      return { acquired: true, result: await this.run(name, work, { ...options, ifFree: true }) };
+      return { acquired: true, result: await this.run(name, work, { ...options, kind: 'lock-if-free' }) };
     } catch (error) {
       if (error instanceof LockBusy) return { acquired: false };
       throw error;

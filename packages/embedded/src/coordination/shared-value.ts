@@ -1,25 +1,35 @@
 /** A JSON value that each copy keeps in memory: the client's `view` follows it, and its `update` changes it. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { isPromise } from 'node:util/types';
 import type { ClientError, KeyValue, LiveView } from '@understudy/client';
 import { type LinkedSignal, linkSignals, sleep } from '@understudy/waiting';
-import { checkFunction } from '../contracts/arguments.js';
+import { checkFunction, checkOptions, checkType } from '../contracts/arguments.js';
 import { ClusterError } from '../contracts/cluster-error.js';
 import { type Context, keyOf, RETRY_MS } from './context.js';
 import { decodeFrozen, encode } from './json.js';
 import { outsideLocks } from './lock-scopes.js';
+
+export interface WriteOptions {
+  /**
+   * Make the write even if the lock or leadership whose callback has started it no longer stands, for example to report
+   * that loss. Default false.
+   */
+  readonly unguarded?: boolean | undefined;
+}
 
 export interface SharedValue<T> {
   /** From memory, and frozen. It may be stale, has this process's own changes, and goes back only if the cluster loses data. */
   readonly current: T;
   /**
    * Stores what `change` makes of the latest value, atomically, and resolves with that. If another copy was faster,
-   * `change` is called again: so it must be synchronous, and do nothing else.
+   * `change` is called again: so it must be synchronous, and do nothing else. From the callback of a lock or a leader, it
+   * takes effect only while that hold stands.
    *
-   * @throws ClusterError `unavailable`, `outcome-unknown` or `invalid-argument`; or what `change` throws
+   * @throws ClusterError `lost`, `unavailable`, `outcome-unknown` or `invalid-argument`; or what `change` throws
    */
-  update(change: (old: T) => T): Promise<T>;
+  update(change: (old: T) => T, options?: WriteOptions): Promise<T>;
   /** Stores a value, whatever was there. It fails like `update`. */
-  set(value: T): Promise<T>;
+  set(value: T, options?: WriteOptions): Promise<T>;
   /** Calls back when `current` changes; a copy that was cut off may skip values. Returns a function that ends this. */
   onChange(listener: (value: T) => unknown): () => void;
 }
@@ -120,21 +130,23 @@ export class WatchedValue<T> implements SharedValue<T> {
     return this.#current;
   }
 
-  async update(change: (old: T) => T): Promise<T> {
+  async update(change: (old: T) => T, options: WriteOptions = {}): Promise<T> {
     checkFunction('the argument of update', change);
+    checkType('unguarded', checkOptions('a write of a value', options, ['unguarded']).unguarded, 'boolean');
     // Callbacks may still store their state while `leave` waits for them.
     if (!this.#context.leaving.aborted) this.#closed.signal.throwIfAborted();
-    return this.#context.track(this.#update(change));
+    return this.#context.track(this.#update(change, options));
   }
 
-  async set(value: T): Promise<T> {
+  async set(value: T, options: WriteOptions = {}): Promise<T> {
     const text = encode(this.#what, value);
-    return this.update(() => JSON.parse(text) as T);
+    return this.update(() => JSON.parse(text) as T, options);
   }
 
   onChange(listener: (value: T) => unknown): () => void {
     checkFunction('the argument of onChange', listener);
-    const entry = { listener };
+    // The listener is guarded like the code that adds it, and not like the code that opens or changes the value.
+    const entry = { listener: AsyncLocalStorage.bind((value: T) => outsideLocks(() => listener(value))) };
     this.#listeners.add(entry);
     return () => void this.#listeners.delete(entry);
   }
@@ -160,12 +172,12 @@ export class WatchedValue<T> implements SharedValue<T> {
     const value = this.#current;
     for (const { listener } of this.#listeners) {
       Promise.resolve()
-        .then(() => outsideLocks(() => listener(value)))
+        .then(() => listener(value))
         .catch((err: unknown) => logger.error({ err, name: this.#name }, 'the listener of a value has thrown'));
     }
   }
 
-  async #update(change: (old: T) => T): Promise<T> {
+  async #update(change: (old: T) => T, { unguarded }: WriteOptions): Promise<T> {
     const { keys, explain } = this.#context;
     // What `change` throws is passed on as it is.
     let isChanging = false;
@@ -177,12 +189,16 @@ export class WatchedValue<T> implements SharedValue<T> {
       return text;
     };
     try {
-      const stored = (await keys.update(this.#key, updater, { markerKey: this.#writerKey })) as KeyValue;
+      const stored = (await keys.update(this.#key, updater, { markerKey: this.#writerKey, unguarded })) as KeyValue;
       this.#learn(stored, stored.modRevision);
       return decodeFrozen(stored.text());
     } catch (error) {
       if (isChanging) throw error;
-      if ((error as ClientError).outcome !== 'unknown') throw explain(`${this.#what} was not changed`, error);
+      const { outcome, lostHold, message: reason } = error as ClientError;
+      if (outcome !== 'unknown') {
+        const what = `${this.#what} was not changed`;
+        throw lostHold === undefined ? explain(what, error) : new ClusterError('lost', `${what}: ${reason}`, error);
+      }
       const { message } = explain(`${this.#what} may or may not have been changed`, error);
       throw new ClusterError('outcome-unknown', message, error);
     }

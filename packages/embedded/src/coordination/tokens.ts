@@ -5,7 +5,7 @@
  * The copy that had the highest token may be gone, so a copy that comes from a later epoch publishes the clock.
  */
 import { sleep } from '@understudy/waiting';
-import { type Context, RETRY_MS } from './context.js';
+import { type Context, RETRY_MS, UNGUARDED } from './context.js';
 import { clockToken, currentEpoch, type Epoch } from './epoch.js';
 import { WatchedValue } from './shared-value.js';
 
@@ -84,7 +84,7 @@ export class Tokens {
       this.#lastEpoch = epoch;
       const highest = this.#unpublished;
       if (highest === 0) return epoch;
-      await this.#floor.update((floor) => Math.max(floor, highest));
+      await this.#floor.update((floor) => Math.max(floor, highest), UNGUARDED);
       if (this.#unpublished === highest) this.#unpublished = 0;
     }
   }
