@@ -18,6 +18,9 @@ const cluster = await join({
   peers: PEERS,
   expectedCopies: Number(EXPECTED_COPIES),
   secret: CLUSTER_SECRET,
+  // This demo may lose its data, and starts again by itself if most copies are gone. To keep the data, give a directory.
+  dir: 'temporary',
+  autoRecover: true,
   port: CLUSTER_PORT ? Number(CLUSTER_PORT) : undefined,
   clientUrl: CLIENT_URL,
 });
@@ -39,6 +42,7 @@ cluster.lead('announcer', async () => {
 async function sell({ token, signal }) {
   // Here a real app writes to its database, which refuses a token below the highest that it has seen.
   await sleep(100, undefined, { signal });
+  // The update fails if this copy has lost the lock meanwhile.
   const { sold } = await office.update((old) => ({ ...old, sold: old.sold + 1 }));
   return [200, { ticket: sold, token, copy: NAME }];
 }

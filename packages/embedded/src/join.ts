@@ -14,7 +14,6 @@ export async function join(options: JoinOptions): Promise<Cluster> {
   checkPlatform();
   const resolved = resolveOptions(options);
   const program = memberProgram();
-  if (resolved.warning !== null) resolved.logger.warn({ code: 'no-expected-copies' }, resolved.warning);
   const { Cluster } = await import('./cluster.js');
   return Cluster.start(program, resolved);
 }

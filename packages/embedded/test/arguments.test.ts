@@ -1,7 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type JoinOptions, resolveOptions } from '../src/contracts/join-options.js';
 import { encode } from '../src/coordination/json.js';
 import { Schedule } from '../src/coordination/schedule.js';
+import { type Apps, generationsFor } from '../src/member/generations.js';
 
 const secret = 'sixteen characters';
 
@@ -29,7 +32,10 @@ describe('the options of join', () => {
     ],
     ['alone', {}, 7380, []],
   ])('take the peers %j', (given, more, port, peers) => {
-    expect(resolveOptions({ peers: given, secret, ...more }).member).toMatchObject({ port, peers });
+    expect(resolveOptions({ peers: given, secret, dir: 'data', expectedCopies: 3, ...more }).member).toMatchObject({
+      port,
+      peers,
+    });
   });
 
   it.each([
@@ -107,11 +113,37 @@ describe('a schedule', () => {
   });
 });
 
-it.for([
-  [{ peers: 'dns:app' }, true],
-  [{ peers: ['a', ' dns:app'] }, true],
-  [{ peers: 'dns:app', expectedCopies: 1 }, false],
-  [{ peers: 'a, dns:7000' }, false],
-] as const)('whether %j gets a warning about expectedCopies: %s', ([options, warns]) => {
-  expect(resolveOptions({ ...options, secret: 'the secret of this test' }).warning !== null).toBe(warns);
+describe('the choices that may lose data', () => {
+  const resolve = (options: JoinOptions) => resolveOptions({ secret, ...options }).member;
+
+  it.for([
+    [{ peers: 'a' }, "add { dir: 'temporary', autoRecover: true }"],
+    [{ peers: 'a', autoRecover: false }, "add { dir: 'temporary' }"],
+    [{ peers: ['a', ' dns:app'], dir: 'data' }, /^expectedCopies is missing.*\{ expectedCopies: 1 \}/],
+    [{ peers: 'dns:app' }, /^dir is missing.*expectedCopies is missing/],
+    [{ peers: 'a', dir: 'data', autoRecover: true }, "false unless dir is 'temporary'"],
+  ] as const)('are not made for %j, whose refusal names the options to add', ([options, text]) => {
+    expect(() => resolve(options)).toThrow(text);
+  });
+
+  it.for([
+    [{ peers: 'alone' }, undefined, false],
+    [{ peers: 'a, dns:7000', dir: 'temporary' }, undefined, false],
+    [{ peers: 'dns:app', expectedCopies: 1, dir: 'temporary', autoRecover: true }, undefined, true],
+    [{ peers: 'a', dir: './temporary' }, `${process.cwd()}/temporary`, false],
+  ] as const)('of %j are the directory %s and automatic recovery: %s', ([options, dir, isAutomatic]) => {
+    const member = resolve(options);
+    expect([member.dir, generationsFor(member, {} as Apps).isAutomatic]).toEqual([dir, isAutomatic]);
+  });
+
+  it('do not pass over the data in a folder named temporary', () => {
+    const folder = mkdtempSync(`${tmpdir()}/options-`);
+    const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder);
+    onTestFinished(() => {
+      cwd.mockRestore();
+      rmSync(folder, { recursive: true });
+    });
+    mkdirSync(`${folder}/temporary/member`, { recursive: true });
+    expect(() => resolve({ peers: 'a', dir: 'temporary' })).toThrow("it must be './temporary'");
+  });
 });

@@ -1,4 +1,5 @@
 /** The options of `join`, and the part of them that the member's process gets. */
+import { existsSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
 import { checkOptions, checkType, checkWhole, wrong } from './arguments.js';
@@ -16,7 +17,10 @@ export interface JoinOptions {
   readonly secret?: string | undefined;
   /** While `secret` is being changed: the one before it, which stays valid too. An empty text counts as none. */
   readonly previousSecret?: string | undefined;
-  /** Where the data is kept, so that it outlives a restart of all copies. Default: a temporary folder. */
+  /**
+   * The directory for this copy's data. `'temporary'` chooses a temporary folder, so a reboot of all machines loses the
+   * data. Required, except with `'alone'`, whose default is `'temporary'`.
+   */
   readonly dir?: string | undefined;
   /** The port between the copies. Default: the one that `peers` names, if that is only one; else 7380. */
   readonly port?: number | undefined;
@@ -24,12 +28,12 @@ export interface JoinOptions {
   readonly host?: string | undefined;
   /**
    * The least number of copies that the app runs, up to 9. The first cluster needs all of them, and a new generation a
-   * majority. Without it, an empty copy that sees only itself bootstraps a cluster, so set it with every `dns:` name.
+   * majority. Required with a `dns:` name, which may list only some of the copies.
    */
   readonly expectedCopies?: number | undefined;
   /**
    * Whether the copies start a new generation by themselves if most voters are gone, and whether one of two clusters
-   * yields. Both may lose data. If false, they wait for `recover`. Default true without `dir`; with `dir` it is always false.
+   * yields. Both may lose data. If false, they wait for `recover`. It needs `dir: 'temporary'`. Default false.
    */
   readonly autoRecover?: boolean | undefined;
   /**
@@ -51,7 +55,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** Plain data. `peers` is empty for `'alone'`. */
+/** Plain data. `peers` is empty for `'alone'`, and `dir` is undefined for temporary data. */
 export interface MemberOptions
   extends Pick<JoinOptions, 'dir' | 'host' | 'expectedCopies' | 'clientUrl' | 'autoRecover' | 'goneAfterMs'> {
   readonly peers: readonly Address[];
@@ -64,7 +68,12 @@ export interface ResolvedOptions {
   readonly member: MemberOptions;
   readonly timeoutMs: number;
   readonly logger: ClusterLogger;
-  readonly warning: string | null;
+}
+
+interface Peer {
+  readonly host: string;
+  readonly port: number | undefined;
+  readonly isDns: boolean;
 }
 
 export const DEFAULT_GONE_AFTER_MS = 30_000;
@@ -74,8 +83,7 @@ const MAX_PORT = 65_535;
 const MIN_SECRET_CHARACTERS = 16;
 const HOST_AND_PORT = /^([\w.-]+|\[[\da-f:.]+\])(?::(\d+))?$/i;
 const DNS_PREFIX = /^dns:(?!\d+$)/;
-const NO_EXPECTED_COPIES =
-  'peers has a dns: name, but expectedCopies is not set: an empty copy that sees only itself will start a second cluster. Set expectedCopies to the number of replicas';
+const TEMPORARY = 'temporary';
 const NAMES = [
   'peers',
   'secret',
@@ -107,7 +115,14 @@ export function resolveOptions(options: JoinOptions = { peers: undefined }): Res
   checkWhole('timeoutMs', timeoutMs, 100, 3_600_000);
   checkWhole('goneAfterMs', goneAfterMs, 1000, 86_400_000);
   checkType('autoRecover', autoRecover, 'boolean');
-  if (autoRecover && dir !== undefined) throw wrong('autoRecover', true, 'false with dir: call recover() instead');
+  if (dir === TEMPORARY && existsSync(resolve(dir, 'member'))) {
+    const expected = `'./${TEMPORARY}' to use the data in ${resolve(dir)}; for temporary data, move that folder`;
+    throw wrong('dir', dir, expected);
+  }
+  const isTemporary = dir === undefined || dir === TEMPORARY;
+  if (autoRecover && !isTemporary) {
+    throw wrong('autoRecover', true, `false unless dir is '${TEMPORARY}': call recover() instead`);
+  }
   const named = parsePeers(options.peers);
   const ports = [...new Set(named.flatMap(({ port }) => port ?? []))];
   const port = options.port ?? (ports.length === 1 ? (ports[0] as number) : DEFAULT_PORT);
@@ -121,11 +136,28 @@ export function resolveOptions(options: JoinOptions = { peers: undefined }): Res
     previousSecret:
       named.length === 0 || previousSecret === '' ? undefined : checkedSecret('previousSecret', previousSecret),
     host: parseHost(options.host),
-    dir: dir === undefined ? undefined : resolve(dir),
+    dir: isTemporary ? undefined : resolve(dir),
     ...{ port, expectedCopies, clientUrl, autoRecover, goneAfterMs },
   };
-  const warning = expectedCopies === undefined && named.some(({ isDns }) => isDns) ? NO_EXPECTED_COPIES : null;
-  return { member, timeoutMs, logger: resolveLogger(options.logger), warning };
+  checkChoices(options, named);
+  return { member, timeoutMs, logger: resolveLogger(options.logger) };
+}
+
+/** No default is safe for these options. One error names all that are missing. */
+function checkChoices({ dir, expectedCopies, autoRecover = true }: JoinOptions, peers: readonly Peer[]): void {
+  const missing: string[] = [];
+  if (dir === undefined && peers.length > 0) {
+    const temporary = `dir: '${TEMPORARY}'${autoRecover ? ', autoRecover: true' : ''}`;
+    missing.push(
+      `dir is missing. To keep the data, set it to a directory of this copy's own. To accept that the data may be lost, and to continue a cluster that has run without dir, add { ${temporary} }`,
+    );
+  }
+  if (expectedCopies === undefined && peers.some(({ isDns }) => isDns)) {
+    missing.push(
+      'expectedCopies is missing, which a dns: name needs. Set it to the least number of copies that the app runs, such as { expectedCopies: 3 }. With { expectedCopies: 1 }, an empty copy that sees only itself starts a cluster, even beside another',
+    );
+  }
+  if (missing.length > 0) throw new ClusterError('invalid-argument', missing.join('. Also, '));
 }
 
 /** Whether the member's temporary folder has data that other copies may depend on. */
@@ -133,7 +165,7 @@ export function hasTemporaryShare({ peers, dir }: MemberOptions): boolean {
   return peers.length > 0 && dir === undefined;
 }
 
-function parsePeers(peers: JoinOptions['peers']): { host: string; port: number | undefined; isDns: boolean }[] {
+function parsePeers(peers: JoinOptions['peers']): Peer[] {
   if (peers === 'alone') return [];
   const list = typeof peers === 'string' ? peers.split(',') : peers;
   if (peers === '' || !Array.isArray(list) || list.length === 0) {

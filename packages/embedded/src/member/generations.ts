@@ -20,9 +20,9 @@ const LOSSES = {
   everything: 'All values, keys and claims of jobs that its former cluster had may be lost',
 } as const;
 
-export function generationsFor({ dir, autoRecover, goneAfterMs }: MemberOptions, apps: Apps): Generations {
+export function generationsFor({ autoRecover = false, goneAfterMs }: MemberOptions, apps: Apps): Generations {
   return {
-    isAutomatic: autoRecover ?? dir === undefined,
+    isAutomatic: autoRecover,
     goneAfterMs: goneAfterMs ?? DEFAULT_GONE_AFTER_MS,
     leases: apps.leases,
     isRequested: apps.isRequested,

@@ -94,7 +94,11 @@ describe.skipIf(process.platform !== 'linux' || lacks('redis-server'))('locks', 
 
   it('of this package', async () => {
     const ports = await freePorts(3);
-    const options = { peers: ports.map((port) => `127.0.0.1:${port}`), secret: 'the secret of this test' };
+    const options = {
+      peers: ports.map((port) => `127.0.0.1:${port}`),
+      dir: 'temporary',
+      secret: 'the secret of this test',
+    };
     const figures = await measure((index) => start('embedded', { ...options, port: ports[index] }));
     console.table(figures);
     expect(figures['takeover, app killed (ms)']).toBeLessThan(figures['takeover, machine killed (ms)']);

@@ -19,6 +19,7 @@ beforeAll(async () => {
   const peers = ports.map((port) => `127.0.0.1:${port}`);
   const shared = {
     peers,
+    dir: 'temporary',
     secret: 'the secret of this test',
     clientUrl: 'http://127.0.0.1:0',
     logger: recordingLogger(),

@@ -1,4 +1,4 @@
-// The printed examples, each as one of three copies. Only their addresses are replaced.
+// The printed examples, each as one of three copies. Only their addresses and directories are replaced.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts, waitUntil } from '@understudy/testbed';
@@ -53,7 +53,7 @@ it.concurrent.for(['../../README.md', '../../../../README.md'])(
     const start = async (port: number, options: JoinOptions): Promise<Cluster> => {
       if (port !== ports[0]) await sleep(SLOW_START_MS);
       const peers = ports.map((each) => `127.0.0.1:${each}`);
-      const copy = await join({ ...options, peers, port, logger: recordingLogger() });
+      const copy = await join({ ...options, peers, port, dir: 'temporary', logger: recordingLogger() });
       reportLockTimeouts(copy);
       copies.push(copy);
       return copy;

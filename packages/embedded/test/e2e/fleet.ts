@@ -1,4 +1,4 @@
-// Five copies without `dir`, each on a machine of its own, which find each other by a name in their hosts files.
+// Five copies with temporary data, each on a machine of its own, which find each other by a name in their hosts files.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,10 @@ import { run } from './installed.js';
 import { Journal, journalTime } from './journal.js';
 
 const MACHINES = 10;
-const OPTIONS = JSON.stringify({ peers: 'dns:app.internal', expectedCopies: 5, secret: 'the secret of this test' });
+export const THIS_RELEASE = '@understudy/embedded';
+const OPTIONS = { peers: 'dns:app.internal', expectedCopies: 5, secret: 'the secret of this test' };
+/** The last release does this by default, and takes any `dir` for a path. */
+const TEMPORARY = { dir: 'temporary', autoRecover: true };
 const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
 /** Longer than a new generation takes if the name has dropped the lost voters. */
 export const RECOVERY_MS = 150_000;
@@ -53,11 +56,12 @@ export class Fleet {
   }
 
   /** With an empty disk. */
-  start(machine: number, entry = '@understudy/embedded'): Copy {
+  start(machine: number, entry = THIS_RELEASE): Copy {
     const name = `c${++this.#started}@${machine}`;
     const disk = join(this.#folder, name);
     mkdirSync(disk);
-    const program = [join(this.#folder, 'loaded-copy.mjs'), name, join(this.#folder, 'journal'), OPTIONS, entry];
+    const options = JSON.stringify(entry === THIS_RELEASE ? { ...OPTIONS, ...TEMPORARY } : OPTIONS);
+    const program = [join(this.#folder, 'loaded-copy.mjs'), name, join(this.#folder, 'journal'), options, entry];
     const app = spawn('nsenter', [...this.#machines.on(machine), process.execPath, ...program], {
       detached: true,
       env: { ...ENV, TMPDIR: disk },

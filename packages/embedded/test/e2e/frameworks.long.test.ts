@@ -161,6 +161,9 @@ it('Node gives require and import the same module', async () => {
   expect((await run(process.execPath, ['-e', program], { cwd: app, env })).stdout).toBe('true\n');
 });
 
+/** The last release does this by default, and takes any `dir` for a path. */
+const TEMPORARY = { dir: 'temporary', autoRecover: true };
+
 describe('two workers of pm2', () => {
   let peers: string;
   const path = (name: string) => join(env['TMPDIR'] as string, name);
@@ -187,7 +190,8 @@ describe('two workers of pm2', () => {
     const link = path(`${release}/node_modules/@understudy/embedded`);
     mkdirSync(join(link, '..'), { recursive: true });
     cpSync(join(FIXTURES, 'copy.cjs'), path(`${release}/copy.cjs`));
-    writeFileSync(path(`${release}/options.json`), JSON.stringify({ peers, secret: SECRET, ...options }));
+    const data = embedded === installed() ? TEMPORARY : {};
+    writeFileSync(path(`${release}/options.json`), JSON.stringify({ peers, secret: SECRET, ...data, ...options }));
     for (const old of [link, path('current')]) rmSync(old, { force: true });
     symlinkSync(embedded, link);
     symlinkSync(release, path('current'));
@@ -246,7 +250,8 @@ describe.skipIf((await whyNoMachines()) !== undefined)('three machines', () => {
   });
 
   function startCopy(n: number, options: object, folder = app) {
-    const copy = [join(folder, 'copy.cjs'), JSON.stringify({ secret: SECRET, ...options })];
+    const data = folder === app ? TEMPORARY : {};
+    const copy = [join(folder, 'copy.cjs'), JSON.stringify({ secret: SECRET, ...data, ...options })];
     return start(folder, 'nsenter', [...machines.on(n), process.execPath, ...copy]);
   }
 
@@ -262,7 +267,7 @@ describe.skipIf((await whyNoMachines()) !== undefined)('three machines', () => {
     for (const n of ALL) {
       await shell(n, `ip address add fd00::${n}/64 dev eth0 nodad`);
       if (ipv4 === 'without') await shell(n, 'ip -4 address flush dev eth0');
-      startCopy(n, { peers: 'dns:app.internal' });
+      startCopy(n, { peers: 'dns:app.internal', expectedCopies: 3 });
     }
     await waitUntil('all have joined', () => notes('joined').length === 3);
     for (const n of ALL) writeFileSync(hostsOf(n), ALL.map((m) => `fd00:0::${m} app.internal\n`).join(''));

@@ -32,6 +32,7 @@ async function start(at: number, more: Partial<JoinOptions> = {}): Promise<Clust
     port: ports[at],
     secret: 'the secret of this test',
     logger: recordingLogger(),
+    ...('dir' in more ? {} : { dir: 'temporary', autoRecover: true }),
     ...more,
   });
   started.push(copy);
@@ -78,29 +79,25 @@ it('values, leaders and jobs continue in a new generation, after the old leader 
   expect(await new Promise((resolve) => survivor.onGeneration(resolve))).toEqual(events[0]);
 });
 
-it.for(['dir', 'autoRecover: false'])(
-  'with %s it takes a call, and an old voter joins afterwards',
-  LONG,
-  async (how) => {
-    const { survivor, motto, loseOthers } = await survivorWith(how === 'dir' ? kept(0) : { autoRecover: false });
-    await loseOthers();
-    await expect(survivor.recover({ signal: AbortSignal.timeout(1000) })).rejects.toMatchObject({
-      name: 'TimeoutError',
-    });
-    const [first, second] = await Promise.all([start(1, kept(11)), start(2, kept(12))]);
-    await waitUntil('it says what to do', () => survivor.status().reason?.includes('cluster.recover()') ?? false);
-    await first.recover();
-    await motto.update((old) => `${old} and changed`);
+it.for(['dir', 'temporary data'])('with %s it takes a call, and an old voter joins afterwards', LONG, async (how) => {
+  const { survivor, motto, loseOthers } = await survivorWith(how === 'dir' ? kept(0) : { dir: 'temporary' });
+  await loseOthers();
+  await expect(survivor.recover({ signal: AbortSignal.timeout(1000) })).rejects.toMatchObject({
+    name: 'TimeoutError',
+  });
+  const [first, second] = await Promise.all([start(1, kept(11)), start(2, kept(12))]);
+  await waitUntil('it says what to do', () => survivor.status().reason?.includes('cluster.recover()') ?? false);
+  await first.recover();
+  await motto.update((old) => `${old} and changed`);
 
-    await second.leave({ forGood: true });
-    const returned = await start(2, kept(2));
-    await returned.whenReady();
-    expect((await returned.value('motto', '')).current).toBe('kept and changed');
-    expect(returned.status().generation).toMatchObject({ cause: 'majority-lost' });
-  },
-);
+  await second.leave({ forGood: true });
+  const returned = await start(2, kept(2));
+  await returned.whenReady();
+  expect((await returned.value('motto', '')).current).toBe('kept and changed');
+  expect(returned.status().generation).toMatchObject({ cause: 'majority-lost' });
+});
 
-it('without dir, the last voter keeps the data for the next start', LONG, async () => {
+it('with temporary data, the last voter keeps the data for the next start', LONG, async () => {
   const copies = await startAll(() => ({}));
   await (await copies[0].value('motto', '')).set('kept');
   for (const copy of copies) await copy.leave();

@@ -80,7 +80,11 @@ it('the member ends with an app that is killed, and leaves no file', async () =>
 
 it('the member ends with an app that is killed while it waits in vain for a handover', async () => {
   const ports = await freePorts(3);
-  const shared = { peers: ports.map((port) => `127.0.0.1:${port}`), secret: 'the secret of this test' };
+  const shared = {
+    peers: ports.map((port) => `127.0.0.1:${port}`),
+    dir: 'temporary',
+    secret: 'the secret of this test',
+  };
   const apps = ports.map((port) => start(['holder.mjs', JSON.stringify({ ...shared, port })]));
   const app = await waitUntil('one holds', () => apps.find(({ events }) => events('holds').length > 0) ?? null);
   for (const { child } of apps) if (child !== app.child) process.kill(-(child.pid as number), 'SIGKILL');
@@ -105,7 +109,7 @@ it('workers share one member, which frees the lock of a killed worker and ends w
 
 it('a port that is taken is named in the error', async () => {
   const [port] = await freePorts(1);
-  const options = JSON.stringify({ peers: [`127.0.0.1:${port}`], secret: 'the secret of this test' });
+  const options = JSON.stringify({ peers: [`127.0.0.1:${port}`], dir: 'temporary', secret: 'the secret of this test' });
   await start(['holder.mjs', options]).nth('joined');
   await expect(run(process.execPath, ['holder.mjs', options], { cwd })).rejects.toThrow(
     `ClusterError: port: cannot listen on http://127.0.0.1:${port}: the port is in use`,

@@ -11,10 +11,8 @@ import {
   whyNoMachines,
 } from '@understudy/testbed';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Fleet } from './fleet.js';
+import { Fleet, THIS_RELEASE } from './fleet.js';
 import { install } from './installed.js';
-
-const THIS_RELEASE = '@understudy/embedded';
 
 const noMachines = await whyNoMachines();
 if (noMachines !== undefined) reportLack(`five copies on machines of their own: ${noMachines}`);

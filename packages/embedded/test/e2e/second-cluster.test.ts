@@ -29,6 +29,8 @@ async function start(at: number, sees: readonly number[], more: Partial<JoinOpti
     port: ports[at],
     secret: 'the secret of this test',
     logger: recordingLogger(),
+    dir: 'temporary',
+    autoRecover: true,
     ...more,
   });
   started.push(copy);
@@ -47,7 +49,7 @@ const says = (copy: Cluster, text: string) =>
 it('a second cluster refuses writes until it is told to yield, while the first one serves', {
   tags: ['slow'],
 }, async () => {
-  const manual = { autoRecover: false };
+  const manual = { autoRecover: undefined };
   const first = await write(await start(0, [0], manual), 'first');
   await (await write(await start(1, [1], manual), 'second')).leave();
   const second = await start(1, [0, 1], manual);

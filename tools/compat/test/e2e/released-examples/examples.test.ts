@@ -10,7 +10,9 @@ import { compileExamples, type Project } from './project.js';
 import { MODULES, RUNS } from './runs.js';
 
 /** The examples that are broken on purpose, each with the upgrade step of its changeset. A release empties this. */
-const UPGRADE_STEPS: Readonly<Record<string, string>> = {};
+const UPGRADE_STEPS: Readonly<Record<string, string>> = {
+  'examples/web-app/app.js': "add dir: 'temporary' and autoRecover: true to the options of join",
+};
 
 const EXAMPLES = [...Object.keys(RUNS), ...MODULES, ...Object.keys(FRAGMENTS)];
 

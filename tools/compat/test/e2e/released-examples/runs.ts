@@ -120,10 +120,10 @@ export const RUNS: Readonly<Record<string, Run>> = {
     const [ports, clusterPorts] = [await freePorts(3), await freePorts(3)];
     const PEERS = clusterPorts.map((port) => `127.0.0.1:${port}`).join();
     const shared = { PEERS, HOST: '127.0.0.1', CLUSTER_SECRET: 'the secret of the three copies' };
-    for (const [at, port] of ports.entries()) {
-      program.start([], { ...shared, PORT: String(port), CLUSTER_PORT: String(clusterPorts[at]) });
-    }
-    await ask(ports[0], '/ready');
+    const exits = ports.map((port, at) =>
+      program.start([], { ...shared, PORT: String(port), CLUSTER_PORT: String(clusterPorts[at]) }).output(),
+    );
+    await Promise.race([ask(ports[0], '/ready'), ...exits]);
     expect(await ask(ports[0], '/tickets', { method: 'POST' })).toMatchObject({ ticket: 1 });
     await expect.poll(() => ask(ports[1], '/')).toMatchObject({ sold: 1 });
   },
