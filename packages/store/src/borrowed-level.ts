@@ -5,6 +5,7 @@
 import { toStoreError } from './level-errors.js';
 import type { Done, Store, StoreCursor, StoreRange, StoreWrite } from './store.js';
 import { StoreError } from './store-error.js';
+import { afterDriveFlush } from './sync.js';
 
 /** What is used of a database or sublevel of `abstract-level` 3, such as those of `level` 10. */
 export interface LevelDatabase {
@@ -43,21 +44,28 @@ export async function borrowLevel(db: LevelDatabase): Promise<Borrowed> {
   const prefixes = borrowedPrefixes.get(root) ?? new Set();
   if (prefixes.has(prefix)) throw new StoreError('locked', `${name} is in use in this process`);
   borrowedPrefixes.set(root, prefixes.add(prefix));
-  return new BorrowedLevel(db, name, () => prefixes.delete(prefix));
+  return new BorrowedLevel(db, name, folderOf(root), () => prefixes.delete(prefix));
+}
+
+/** Null for a database without files, such as one in memory. */
+function folderOf(root: object): string | null {
+  return 'location' in root && typeof root.location === 'string' ? root.location : null;
 }
 
 class BorrowedLevel implements Borrowed {
   readonly #db: LevelDatabase;
   readonly #name: string;
+  readonly #folder: string | null;
   readonly #giveBack: () => void;
   // Each settles after the last call of its kind, and never rejects.
   #batches: Promise<void> = Promise.resolve();
   #clears: Promise<void> = Promise.resolve();
   #closing: Promise<void> | null = null;
 
-  constructor(db: LevelDatabase, name: string, giveBack: () => void) {
+  constructor(db: LevelDatabase, name: string, folder: string | null, giveBack: () => void) {
     this.#db = db;
     this.#name = name;
+    this.#folder = folder;
     this.#giveBack = giveBack;
   }
 
@@ -68,7 +76,10 @@ class BorrowedLevel implements Borrowed {
   batch(writes: readonly StoreWrite[], { sync }: { readonly sync: boolean }, done: Done): void {
     // A database in memory keeps the bytes that it is given.
     const copies = writes.map(copyOf);
-    const write = (): Promise<void> => this.#db.batch(copies, { ...BYTES, sync });
+    const write = (): Promise<void> => {
+      const written = this.#db.batch(copies, { ...BYTES, sync });
+      return this.#folder === null ? written : afterDriveFlush(written, { sync }, this.#folder);
+    };
     this.#batches = this.#after(this.#batches, `batch of ${writes.length} writes to`, write, done);
   }
 

@@ -21,6 +21,7 @@ import type {
   StoreWrite,
 } from './store.js';
 import { StoreError } from './store-error.js';
+import { afterDriveFlush } from './sync.js';
 
 type Iterator = ReturnType<RawLevel['iterator']>;
 type Snapshot = ReturnType<RawLevel['snapshot']>;
@@ -190,7 +191,7 @@ export class LevelStore implements Store {
       return;
     }
     const work = this.#batches === 0 ? this.#level.writeBatch(writes, options) : this.#writeNext(writes, options);
-    settle(this.#follow(work), doing, done);
+    settle(this.#follow(afterDriveFlush(work, options, this.#directory)), doing, done);
   }
 
   /** One batch at a time: two would compete for LevelDB's lock in different threads, and the later one could win. */
@@ -221,7 +222,7 @@ export class LevelStore implements Store {
         const doing = `batch of ${batch.length} writes to ${this.#directory}`;
         const work = this.#closed
           ? Promise.reject(this.#closedError('batch'))
-          : this.#follow(this.#lastBatch.then(() => batch.write(options)));
+          : this.#follow(this.#lastBatch.then(() => afterDriveFlush(batch.write(options), options, this.#directory)));
         settle(work, doing, done);
       },
     };

@@ -22,6 +22,18 @@ export async function syncFolder(path: string): Promise<void> {
   }
 }
 
+/**
+ * Completes a write of LevelDB to `folder`. On macOS, LevelDB's `fsync` only hands the bytes to the drive. A sync of Node
+ * then empties the drive's whole cache. It is that of the folder, since LevelDB replaces its files at any time.
+ */
+export function afterDriveFlush(
+  written: Promise<void>,
+  options: { readonly sync: boolean },
+  folder: string,
+): Promise<void> {
+  return options.sync && process.platform === 'darwin' ? written.then(() => syncFolder(folder)) : written;
+}
+
 async function sync(path: string, flags: string): Promise<void> {
   const handle = await open(path, flags);
   try {

@@ -1,8 +1,11 @@
 /** Syncs on other systems, whose rules are applied to the handles of this one. */
 import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
-import { makeScratchDirectory, syncFile, syncFolder, systemDisk } from '../src/index.js';
+import { promisify } from 'node:util';
+import { Level } from 'level';
+import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { borrowLevel } from '../src/borrowed-level.js';
+import { makeScratchDirectory, openLevelStore, syncFile, syncFolder, systemDisk } from '../src/index.js';
 
 const scratch = await makeScratchDirectory('understudy-sync');
 const file = join(scratch.path, 'file');
@@ -37,3 +40,50 @@ test.skipIf(process.platform === 'win32')('a file system may lack the sync of fo
   sync.mockRejectedValue(failure('EIO'));
   await expect(syncFolder(scratch.path)).rejects.toThrow('EIO');
 });
+
+const KEY = Uint8Array.of(1);
+const PUT = [{ type: 'put', key: KEY, value: KEY }] as const;
+
+async function ownStore(name: string) {
+  const store = await openLevelStore(join(scratch.path, name));
+  onTestFinished(() => promisify(store.close).call(store));
+  return store;
+}
+
+const WRITERS = {
+  async batch() {
+    const store = await ownStore('batch');
+    return { store, write: (sync: boolean) => promisify(store.batch).call(store, PUT, { sync }) };
+  },
+  async 'batch in parts'() {
+    const store = await ownStore('parts');
+    function write(sync: boolean): Promise<void> {
+      const batch = store.startBatch();
+      batch.add(PUT);
+      return promisify(batch.write)({ sync });
+    }
+    return { store, write };
+  },
+  async 'batch of a borrowed sublevel'() {
+    const db = new Level(join(scratch.path, 'borrowed'));
+    onTestFinished(() => db.close());
+    const store = await borrowLevel(db.sublevel('log'));
+    return { store, write: (sync: boolean) => promisify(store.batch).call(store, PUT, { sync }) };
+  },
+};
+
+test.skipIf(process.platform === 'win32').for(Object.entries(WRITERS))(
+  "on macOS, a synced %s is done only after a flush of the drive's cache",
+  async ([, openWriter]) => {
+    const { store, write } = await openWriter();
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+    const flush = vi.spyOn(handles, 'sync').mockImplementation(async () => {
+      if (store.getSync(KEY) !== undefined) throw failure('EIO');
+    });
+    await expect(write(true)).rejects.toThrow('EIO');
+    await write(false);
+    platform.mockReturnValue('linux');
+    await write(true);
+    expect(flush).toHaveBeenCalledOnce();
+  },
+);

@@ -47,7 +47,7 @@ export interface WalLevelOptions extends LogOptions {
   readonly identity?: MemberIdentity;
   /**
    * The engine of a new directory; an existing one keeps its own. `segments` take less processor time and write fewer
-   * bytes. On macOS, only they are durable in a power cut. Default `level`; with `convert`, `segments`.
+   * bytes. Default `level`; with `convert`, `segments`.
    */
   readonly engine?: WalEngine;
   /** Converts an existing log to `engine`, if the disk has space for a copy. Default false. */
