@@ -5,7 +5,7 @@ import { PinnedTransport } from '@understudy/transport-ws';
 import { WalLevel } from '@understudy/wal-level';
 
 /** Member i listens on the i-th of `urls`; a removed member's is ''. `joins` is for one that is added later. */
-export async function startCounter(id: number, urls: readonly string[], directory: string, joins = false) {
+export async function startCounter(id: number, urls: string[], directory: string, secret: string, joins = false) {
   let count = 0;
   const stateMachine = await FileStateMachine.open(
     {
@@ -18,7 +18,7 @@ export async function startCounter(id: number, urls: readonly string[], director
   const log = await WalLevel.open({ directory: join(directory, 'log') }, { identity: { memberId: id, clusterId: 1 } });
   const members = urls.flatMap((url, position) => (url === '' ? [] : { id: position + 1, urls: [url] }));
   const origin = joins ? {} : { bootstrap: { members } };
-  const transport = new PinnedTransport({ log }, { file: join(directory, 'peers'), ...origin });
+  const transport = new PinnedTransport({ log }, { file: join(directory, 'peers'), secret, ...origin });
   const server = createServer();
   server.on('upgrade', (request, socket, head) => transport.handleUpgrade(request, socket, head) || socket.destroy());
   await new Promise<void>((resolve) => server.listen(Number(new URL(urls[id - 1] ?? '').port), '127.0.0.1', resolve));

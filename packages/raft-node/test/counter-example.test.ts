@@ -12,7 +12,7 @@ import { startCounter } from '../examples/counter.js';
 test('the example counts on three members, survives the loss of its leader, and counts on after a restart', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'counter-'));
   const urls = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
-  const start = (id: number) => startCounter(id, urls, join(directory, String(id)));
+  const start = (id: number) => startCounter(id, urls, join(directory, String(id)), 'the secret of this test');
   let counters = await Promise.all([1, 2, 3].map(start));
   try {
     await Promise.all(

@@ -31,7 +31,7 @@ async function counted(size: number) {
   /** Starts a member whose list has the members `listed`. */
   const start = async (id: number, listed = [1, 2, 3], joins = false) => {
     const list = urls.map((url, position) => (listed.includes(position + 1) ? url : ''));
-    const counter = await startCounter(id, list, join(root, String(id)), joins);
+    const counter = await startCounter(id, list, join(root, String(id)), 'the secret of this test', joins);
     counter.node.removeAllListeners('fatal');
     running.push(counter);
     return counter;

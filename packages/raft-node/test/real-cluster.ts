@@ -62,7 +62,10 @@ export class RealCluster {
     );
     const identity = { memberId: id, clusterId: 7 };
     const log = await WalLevel.open({ directory: join(directory, 'log') }, { identity });
-    const transport = new WsTransport({ identity: log.identity, admit: () => ({ ok: true }) });
+    const transport = new WsTransport(
+      { identity: log.identity, admit: () => ({ ok: true }) },
+      { authentication: 'none' },
+    );
     this.#transports.set(id, transport);
     const node = await RaftNode.start({ log, transport, stateMachine }, { ...this.options, ...options, id });
     const member = { id, node, list };

@@ -1,14 +1,20 @@
+import { randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { WsTransport } from '@understudy/transport-ws';
 
+const secret = randomBytes(32);
+
 async function startMember(id: number, peerId: number) {
-  const transport = new WsTransport({
-    identity: { clusterId: 1, memberId: id, directoryId: `disk-${id}`, bootCount: 1 },
-    // You decide who may connect.
-    admit: ({ memberId }) => (memberId === peerId ? { ok: true } : { ok: false, reason: 'unknown-member' }),
-  });
+  const transport = new WsTransport(
+    {
+      identity: { clusterId: 1, memberId: id, directoryId: `disk-${id}`, bootCount: 1 },
+      // You decide which of those that have the secret may connect.
+      admit: ({ memberId }) => (memberId === peerId ? { ok: true } : { ok: false, reason: 'unknown-member' }),
+    },
+    { secret },
+  );
   const inbox = new EventEmitter();
   transport.start({
     onConnected(peer, lane) {

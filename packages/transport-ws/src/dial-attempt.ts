@@ -148,7 +148,7 @@ export class DialAttempt {
         if (failure === 'protocol-error') {
           this.#env.warn(`garbage/${this.#peer}`, 'peer broke the handshake', { peer: this.#peer, detail });
         }
-        if (failure === 'wrong-secret') this.#env.wrongSecret(this.#url, detail);
+        if (failure === 'wrong-secret') this.#env.unauthenticated('wrong-secret', this.#url, detail);
         this.#failedUrl(failure === 'wrong-secret' ? new WrongSecret(detail) : new Error(detail));
       },
     });

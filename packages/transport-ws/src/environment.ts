@@ -129,9 +129,8 @@ export class Environment {
     if (this.#logLimit.allows(key, this.clock.now())) this.logger?.warn(message, fields);
   }
 
-  /** Logs a secret mismatch. Without a logger it emits a process warning, since no callback reports the mismatch. */
-  wrongSecret(address: string, detail: string): void {
-    const code = 'wrong-secret';
+  /** Logs a failed authentication. Without a logger it emits a process warning, since no callback reports it. */
+  unauthenticated(code: 'wrong-secret' | 'no-certificate', address: string, detail: string): void {
     if (!this.#logLimit.allows(`${code}/${address}`, this.clock.now())) return;
     (this.logger ?? PROCESS_WARNINGS).warn(detail, { code, address });
   }

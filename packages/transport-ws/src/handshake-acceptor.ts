@@ -4,11 +4,15 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import type { WebSocketServer } from 'ws';
 import { type Environment, ignore } from './environment.js';
 import { HandshakeResponder, type HandshakeResponderHandlers } from './handshake-responder.js';
 import { CloseCode } from './protocol.js';
 import { createUpgrader } from './socket.js';
+
+const NO_CERTIFICATE =
+  'a caller without a verified certificate was refused; the HTTPS server needs { requestCert: true, ca }, or the transport a secret';
 
 export class HandshakeAcceptor {
   readonly #env: Environment;
@@ -46,14 +50,17 @@ export class HandshakeAcceptor {
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
     const path = (request.url ?? '').split('?', 1)[0];
     if (path !== this.#env.options.path) return false;
+    const from = request.socket.remoteAddress ?? 'unknown';
     if (request.headers.origin !== undefined) {
       // Browsers always send this header, members never: a web page must not reach the peer port through a visitor's
       // browser.
       turnAway(socket, '403 Forbidden');
+    } else if (this.#env.options.authentication === 'certificates' && !isCertified(request.socket)) {
+      this.#env.unauthenticated('no-certificate', from, NO_CERTIFICATE);
+      turnAway(socket, '403 Forbidden');
     } else if (!this.#open || this.#pending.size >= this.#env.options.maxPendingHandshakes) {
       turnAway(socket, '503 Service Unavailable');
     } else {
-      const from = request.socket.remoteAddress ?? 'unknown';
       this.#upgrader.handleUpgrade(request, socket, head, (ws) => {
         this.#env.track(ws);
         this.#pending.add(new HandshakeResponder(this.#env, ws, socket, from, this.#handlers));
@@ -61,6 +68,11 @@ export class HandshakeAcceptor {
     }
     return true;
   }
+}
+
+/** A resumed session may count as authorized although the caller has never shown a certificate. */
+function isCertified(socket: Duplex): boolean {
+  return socket instanceof TLSSocket && socket.authorized && socket.getPeerX509Certificate() !== undefined;
 }
 
 function turnAway(socket: Duplex, status: string): void {

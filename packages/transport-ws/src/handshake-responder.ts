@@ -43,7 +43,7 @@ export class HandshakeResponder {
         if (failure === 'protocol-error') {
           env.warn(`garbage/${this.#from}`, 'a connection broke the handshake', { from: this.#from, detail });
         }
-        if (failure === 'wrong-secret') env.wrongSecret(from, detail);
+        if (failure === 'wrong-secret') env.unauthenticated('wrong-secret', from, detail);
         this.#fail();
       },
     });

@@ -6,7 +6,10 @@ import { MAX_SNAPSHOT_CHUNK_BYTES } from './protocol.js';
 export interface TlsOptions {
   /** Certificate authorities for peers' certificates, PEM. Default: the system's. */
   readonly ca?: string | Buffer;
-  /** This member's certificate, PEM, for peers that ask for one; needs `key`. */
+  /**
+   * This member's certificate, PEM; needs `key`. Without a `secret`, certificates authenticate the peers: the server must
+   * then have `requestCert` and the `ca`, and every URL must be `https://`.
+   */
   readonly cert?: string | Buffer;
   readonly key?: string | Buffer;
   /** The name expected in peers' certificates, if it differs from the URL's host. */
@@ -22,12 +25,17 @@ export interface WsTransportOptions {
   readonly tls?: TlsOptions;
   /**
    * A stream opens only after both sides have proved that they have this secret, which is never sent. Choose 32 random
-   * bytes, the same on all members; a string counts as its UTF-8. It encrypts nothing: that needs TLS. An empty or
-   * undefined value is an error, so that an unset environment variable cannot turn the check off.
+   * bytes, the same on all members; a string counts as its UTF-8. It encrypts nothing: that needs TLS. It is
+   * required unless there is `tls.cert` or `authentication`. An empty or undefined value is always an error.
    */
   readonly secret?: string | Uint8Array;
   /** Further secrets, while `secret` is being changed. Two members connect if they have any one in common. */
   readonly otherSecrets?: readonly (string | Uint8Array)[];
+  /**
+   * Runs without a secret and without a check of certificates: any process that reaches the port can claim to be a member.
+   * It is for tests, and for a server or a service mesh that authenticates the peers itself.
+   */
+  readonly authentication?: 'none';
   /**
    * The time limit of a dial (TCP, TLS and upgrade together). Choose more than a round trip and less than an election
    * timeout.
@@ -92,7 +100,8 @@ export interface WsTransportOptions {
   readonly logIntervalMs?: number;
 }
 
-export type ResolvedOptions = Required<Omit<WsTransportOptions, 'secret' | 'otherSecrets'>> & {
+export type ResolvedOptions = Required<Omit<WsTransportOptions, 'secret' | 'otherSecrets' | 'authentication'>> & {
+  readonly authentication: 'secret' | 'certificates' | 'none';
   readonly secret: Uint8Array | null;
   readonly otherSecrets: readonly Uint8Array[];
 };
@@ -100,6 +109,7 @@ export type ResolvedOptions = Required<Omit<WsTransportOptions, 'secret' | 'othe
 const DEFAULTS: ResolvedOptions = {
   path: '/understudy/peer',
   tls: {},
+  authentication: 'secret',
   secret: null,
   otherSecrets: [],
   connectTimeoutMs: 2_000,
@@ -193,7 +203,23 @@ export function resolveOptions(options: WsTransportOptions): ResolvedOptions {
   if (!Array.isArray(resolved.otherSecrets) || (secret === null && resolved.otherSecrets.length > 0)) {
     throw invalid('otherSecrets must be an array, and needs secret');
   }
-  return { ...resolved, secret, otherSecrets: resolved.otherSecrets.map(secretBytes) };
+  const authentication = authenticationOf(options);
+  return { ...resolved, authentication, secret, otherSecrets: resolved.otherSecrets.map(secretBytes) };
+}
+
+function authenticationOf({ authentication, secret, tls }: WsTransportOptions): ResolvedOptions['authentication'] {
+  if (authentication !== undefined) {
+    if (authentication === 'none' && secret === undefined) return 'none';
+    throw invalid("authentication can only be 'none', and excludes secret");
+  }
+  if (secret !== undefined) return 'secret';
+  if (!tls?.cert) {
+    throw invalid(
+      'peers must be authenticated: give all members the same { secret }, such as the output of "openssl rand -hex 32", or client certificates in { tls: { cert, key, ca } }. To admit any process that reaches the port, write { authentication: \'none\' }',
+    );
+  }
+  if ((tls.rejectUnauthorized ?? true) === true) return 'certificates';
+  throw invalid('without a secret, only certificates authenticate the peers; remove tls.rejectUnauthorized');
 }
 
 /** In the order in which a dialler tries them. */
@@ -203,7 +229,7 @@ export function secretsOf({ secret, otherSecrets }: ResolvedOptions): readonly U
 
 function secretBytes(secret: unknown): Uint8Array {
   if ((typeof secret === 'string' || secret instanceof Uint8Array) && secret.length > 0) return Buffer.from(secret);
-  throw invalid('secret must be a string or bytes, and not empty; leave the option out to run without one');
+  throw invalid('secret must be a string or bytes, and not empty');
 }
 
 export function invalid(message: string): TransportError {

@@ -34,15 +34,19 @@ export function createUpgrader(options: ResolvedOptions): WebSocketServer {
   return new WebSocketServer({ noServer: true, clientTracking: false, ...limits(options) });
 }
 
-/** Throws if `url` is invalid. */
+/** Throws if `url` is invalid, or would leave the peer unauthenticated. */
 export function openClient(url: string, { options, connect, lookup }: Environment): WebSocket {
   const target = new URL(url);
+  if (options.authentication === 'certificates' && !['https:', 'wss:'].includes(target.protocol))
+    throw new Error('without a secret, only certificates authenticate the peers, so the URL must be https://');
   target.pathname = target.pathname.replace(/\/+$/, '') + options.path;
   let request: ClientRequest | undefined;
   const deadline = new DialDeadline(options.connectTimeoutMs, lookup, (error) => request?.destroy(error));
   const client: ClientOptions & { readonly lookup: LookupFunction } = {
     ...limits(options),
     ...options.tls,
+    // Node's default depends on the environment.
+    ...(options.authentication === 'certificates' && { rejectUnauthorized: true }),
     followRedirects: false,
     lookup: deadline.lookup,
     finishRequest: (made) => {

@@ -75,9 +75,9 @@ export class WsTransport implements Transport {
   #stopping: Promise<void> | null = null;
 
   /** Throws `invalid-options`, naming the field. */
-  constructor(deps: WsTransportDeps, options: WsTransportOptions = {}) {
+  constructor(deps: WsTransportDeps, options: WsTransportOptions) {
     checkIdentity(deps.identity);
-    this.#env = new Environment(deps, resolveOptions(options));
+    this.#env = new Environment(deps, resolveOptions(options ?? {}));
     this.#env.reportToPeer = (refusal) => {
       const peer = this.#peers.get(refusal.peer);
       peer?.refused(refusal);

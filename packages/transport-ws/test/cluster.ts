@@ -120,6 +120,8 @@ const open = new Set<Member>();
 
 export async function member(id: number, setup: MemberSetup = {}): Promise<Member> {
   const recorder = new Recorder();
+  const { options = {} } = setup;
+  const authentication = 'secret' in options || options.tls?.cert ? {} : ({ authentication: 'none' } as const);
   const transport = new WsTransport(
     {
       identity: { clusterId: setup.clusterId ?? CLUSTER_ID, memberId: id, directoryId: `dir-${id}`, bootCount: 1 },
@@ -127,7 +129,7 @@ export async function member(id: number, setup: MemberSetup = {}): Promise<Membe
       onRefused: (refusal) => recorder.note({ what: 'refused', peer: refusal.peer, reason: refusal.reason, refusal }),
       ...setup.deps,
     },
-    { backoffMinMs: 10, backoffMaxMs: 100, refusedRetryMs: 100, ...setup.options },
+    { ...authentication, backoffMinMs: 10, backoffMaxMs: 100, refusedRetryMs: 100, ...options },
   );
   const server = createServer((_request, response) => response.writeHead(404).end());
   server.on('upgrade', (request, socket, head) => {

@@ -168,5 +168,7 @@ for (const [options, field] of wrong) {
 }
 
 test('an option that is undefined has its default', () => {
-  expect(resolveOptions({ path: undefined } as unknown as WsTransportOptions).path).toBe('/understudy/peer');
+  expect(resolveOptions({ secret: 'any', path: undefined } as unknown as WsTransportOptions).path).toBe(
+    '/understudy/peer',
+  );
 });

@@ -158,9 +158,9 @@ test('the constructor refuses an identity that the handshake cannot encode', () 
     [{ clusterId: 2 ** 53 }, 'clusterId'],
     [{ directoryId: 'x'.repeat(65) }, 'directoryId'],
   ] as const) {
-    expect(() => new WsTransport({ identity: { ...identity, ...change }, admit: () => ({ ok: true }) })).toThrow(
-      expect.objectContaining({ code: 'invalid-options', message: expect.stringContaining(field) }),
-    );
+    expect(
+      () => new WsTransport({ identity: { ...identity, ...change }, admit: () => ({ ok: true }) }, { secret: 'any' }),
+    ).toThrow(expect.objectContaining({ code: 'invalid-options', message: expect.stringContaining(field) }));
   }
 });
 
@@ -179,10 +179,13 @@ test.skipIf(lacks('openssl'))('https peers are reached with the given CA, and no
   const [key, cert] = [readFileSync(keyFile), readFileSync(certFile)];
   rmSync(directory, { recursive: true });
   const recorder = new Recorder();
-  const two = new WsTransport({
-    identity: { clusterId: CLUSTER_ID, memberId: 2, directoryId: 'd', bootCount: 1 },
-    admit: () => ({ ok: true }),
-  });
+  const two = new WsTransport(
+    {
+      identity: { clusterId: CLUSTER_ID, memberId: 2, directoryId: 'd', bootCount: 1 },
+      admit: () => ({ ok: true }),
+    },
+    { authentication: 'none' },
+  );
   const server = createHttpsServer({ key, cert });
   server.on('upgrade', (request, socket, head) => two.handleUpgrade(request, socket, head));
   server.listen(0, '127.0.0.1');

@@ -9,7 +9,7 @@ const transport = new WsTransport(
     identity: { clusterId: 77, memberId: Number(process.argv[3]), directoryId: 'child', bootCount: 1 },
     admit: () => ({ ok: true }),
   },
-  { backoffMinMs: 10, backoffMaxMs: 100 },
+  { authentication: 'none', backoffMinMs: 10, backoffMaxMs: 100 },
 );
 const server = createServer();
 server.on('upgrade', (request, socket, head) => {

@@ -22,7 +22,7 @@ const stateMachine = await FileStateMachine.open(
   { directory: join(directory, 'state') },
 );
 const log = await WalLevel.open({ directory: join(directory, 'log') }, { identity: { memberId: id, clusterId: 1 } });
-const transport = new WsTransport({ identity: log.identity, admit: () => ({ ok: true }) });
+const transport = new WsTransport({ identity: log.identity, admit: () => ({ ok: true }) }, { authentication: 'none' });
 const peers = createServer();
 peers.on('upgrade', (request, socket, head) => transport.handleUpgrade(request, socket, head) || socket.destroy());
 await new Promise<void>((resolve) => peers.listen(Number(new URL(urls[id - 1] ?? '').port), '127.0.0.1', resolve));

@@ -28,7 +28,7 @@ export interface TransportSettings {
   /** See `LocalMember`. */
   readonly requiresAuthentication: () => boolean;
   readonly observers?: Pick<WsTransportDeps, 'onRoundTrip' | 'onSnapshotEnded'>;
-  readonly transportOptions?: WsTransportOptions;
+  readonly transportOptions: WsTransportOptions;
 }
 
 export interface TransportSource {

@@ -129,7 +129,8 @@ export async function prepareStorage<Mode extends MemberMode<OpenMember>>(
         onRoundTrip: (peer, durationMs) => peerTimings.roundTrip(peer, durationMs),
         onSnapshotEnded: (ended) => peerTimings.snapshotEnded(ended),
       },
-      transportOptions: environment.isUnattended ? { faultAfterMs: APP_RESTART_MS } : {},
+      // The peer port checks certificates, as its flags say.
+      transportOptions: { authentication: 'none', ...(environment.isUnattended && { faultAfterMs: APP_RESTART_MS }) },
       nodeOptions: nodeOptions(config, files),
     }),
     serve: (start) => {

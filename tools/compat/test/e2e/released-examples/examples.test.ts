@@ -12,6 +12,8 @@ import { MODULES, RUNS } from './runs.js';
 /** The examples that are broken on purpose, each with the upgrade step of its changeset. A release empties this. */
 const UPGRADE_STEPS: Readonly<Record<string, string>> = {
   'examples/web-app/app.js': "add dir: 'temporary' and autoRecover: true to the options of join",
+  'packages/raft-node/examples/count.ts': "give the transport a secret, or authentication: 'none'",
+  'packages/transport-ws/examples/two-members.ts': "give the transport a secret, or authentication: 'none'",
 };
 
 const EXAMPLES = [...Object.keys(RUNS), ...MODULES, ...Object.keys(FRAGMENTS)];
