@@ -505,6 +505,9 @@ importers:
         specifier: 'catalog:'
         version: 10.0.0
     devDependencies:
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@understudy/server':
         specifier: workspace:*
         version: link:../../apps/server

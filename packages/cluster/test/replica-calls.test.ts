@@ -5,8 +5,8 @@ import type { RunningReplica } from '../src/index.js';
 import { PLAIN_DIAL } from '../src/net/dial.js';
 import { formatId } from '../src/records/member-id.js';
 import { StandbyLoop } from '../src/standby/standby-loop.js';
-import { SECRET, startAll, type Words } from './machines.js';
-import { onlyVoter } from './running-member.js';
+import { machines, SECRET, startAll, type Words } from './machines.js';
+import { onlyVoter, startAsMember } from './running-member.js';
 
 const LOST = Object.assign(new RaftNodeError('not-leader', 'the leader has changed'), { outcome: 'unknown' });
 
@@ -61,7 +61,8 @@ it('a standby forwards nothing while it is not registered', async () => {
 });
 
 it('a member answers only calls for its own cluster, and none once it is leaving', async () => {
-  const { voter, mode } = await onlyVoter();
+  const [voter] = await machines(1);
+  const mode = await startAsMember(voter, { policy: { activeSize: 1 }, electionTimeoutMs: 20_000, tls: false });
   const channel = new CallChannel(voter.url, [Buffer.from(SECRET)], PLAIN_DIAL);
   onTestFinished(() => channel.retire(0));
   const list = (id: number) =>

@@ -172,8 +172,8 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     folders: ['session', 'ui', 'cluster', 'keys', 'leases', 'users', 'shell'],
   },
   'packages/embedded': {
-    imports: ['client', 'server'],
-    bundled: ['server'],
+    imports: ['client', 'cluster', 'server'],
+    bundled: ['cluster', 'server'],
     testImports: ['ctl', 'testbed'],
     folders: ['contracts', 'link', 'member', 'coordination'],
   },

@@ -6,7 +6,7 @@ import { parseSource } from './imports.js';
 import type { Finding } from './layers.js';
 
 /** The most names in all entries together. Lower it when names go. */
-const MAX_NAMES = 177;
+const MAX_NAMES = 178;
 
 const ENTRIES = 'packages/cluster/src/internal';
 

@@ -9,6 +9,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
 import type { Dial } from '../net/dial.js';
+import { HandshakeFailure } from '../net/secret-tls.js';
 import { Handshake, type HandshakeProgress } from './handshake.js';
 
 export const MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
@@ -125,7 +126,9 @@ export class Channel<Sent, Received> extends EventEmitter<{ message: [Received, 
       .on('pong', () => {
         this.#unansweredPings = 0;
       })
-      .on('error', (error) => onEnd(error.message || 'the connection failed'))
+      .on('error', ({ code, message }: NodeJS.ErrnoException) =>
+        onEnd(code === HandshakeFailure.OtherSecret ? OTHER_SECRET : message || 'the connection failed'),
+      )
       .on('close', () => onEnd('the connection closed'));
   }
 

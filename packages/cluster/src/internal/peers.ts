@@ -7,6 +7,7 @@ export { asInitialDirectories } from '../identity/initial-directories.js';
 export { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 export type { Dial } from '../net/dial.js';
 export { fetchAnswer } from '../net/fetch-json.js';
+export { SecretTls } from '../net/secret-tls.js';
 export { canonicalUrl, hostOf, isWildcard, sameUrls, withHost } from '../net/urls.js';
 export type { MemberAnswer } from '../peers/ask-machine.js';
 export { bareReport } from '../peers/cluster-memory.js';

@@ -1,31 +1,12 @@
 /** One HTTP request to another machine, answered in JSON, with limits on bytes, time and redirects. */
 
 import dns from 'node:dns';
-import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
+import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import type { LookupFunction } from 'node:net';
-import type { Dial, DialTls } from './dial.js';
+import type { Fetched, FetchOptions } from './dial.js';
 
 const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
-
-export interface FetchOptions {
-  /** The timeout, which excludes the DNS lookup. */
-  readonly timeoutMs: number;
-  readonly dial: Pick<Dial, 'connect' | 'lookup' | 'agent'> & { readonly tls: Partial<DialTls> | undefined };
-  /** Default: POST with a body, else GET. */
-  readonly method?: string;
-  readonly body?: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  /** The most redirects to follow; 0 by default. */
-  readonly redirects?: number;
-}
-
-export interface Fetched {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  /** Null unless the status is 200 and the body is within the limit. */
-  readonly json: unknown;
-}
 
 /** Rejects if there is no answer in time, or if it has status 200 and is not JSON. The message says why. */
 export async function fetchAnswer(url: string, options: FetchOptions): Promise<Fetched> {

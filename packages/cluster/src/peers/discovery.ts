@@ -6,8 +6,8 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { asInitialDirectories } from '../identity/initial-directories.js';
 import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
-import { type Dial, PLAIN_DIAL } from '../net/dial.js';
-import { type Fetched, fetchAnswer } from '../net/fetch-json.js';
+import { type Dial, type Fetched, PLAIN_DIAL } from '../net/dial.js';
+import { fetchAnswer } from '../net/fetch-json.js';
 import { isId } from '../records/member-id.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { type ClusterMemory, machineInHeaders, memoryInHeaders, type Responder } from './cluster-memory.js';
@@ -16,6 +16,8 @@ import { askForSecret, SECRET_HEADER } from './secret-comparison.js';
 export const MEMBERS_PATH = '/members';
 /** A machine sends its peer URL in order to be found, even if no name lists it. */
 export const CALLER_HEADER = 'understudy-caller';
+/** The HTTP status with which a replica refuses plain text. */
+export const ENCRYPTION_REQUIRED = 426;
 export const ASK_TIMEOUT_MS = 2000;
 /** A name may have thousands of standbys behind it, and each of them knows the members. */
 const MAX_ADDRESSES = 16;
@@ -49,7 +51,7 @@ export function survey(
     ...(dial.caller && { [CALLER_HEADER]: dial.caller }),
   };
   const ask = (url: string): Promise<Answer> =>
-    fetchAnswer(`${url}${MEMBERS_PATH}`, { dial, timeoutMs, headers }).then(
+    (dial.fetch ?? fetchAnswer)(`${url}${MEMBERS_PATH}`, { dial, timeoutMs, headers }).then(
       (fetched) => ({
         ...answerIn(url, fetched),
         machine: machineInHeaders(fetched.headers),
@@ -131,6 +133,8 @@ function answerIn(url: string, { status, headers, json }: Fetched): Answer {
   }
   const memory = memoryInHeaders(headers);
   if (memory !== null) return { url, ...memory };
+  if (status === ENCRYPTION_REQUIRED)
+    return { url, kind: 'unsure', cause: 'it accepts only encrypted connections; remove tls: false here' };
   const cause = status === 503 ? 'it is starting' : `status ${status}: a standby of 0.1.0, or no peer port`;
   return { url, kind: 'unsure', cause };
 }

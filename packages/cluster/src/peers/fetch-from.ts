@@ -1,6 +1,7 @@
 /** A request to another machine's peer port, with a check that the expected machine answers there. */
 
-import { type Fetched, type FetchOptions, fetchAnswer } from '../net/fetch-json.js';
+import type { Fetched, FetchOptions } from '../net/dial.js';
+import { fetchAnswer } from '../net/fetch-json.js';
 import { formatId } from '../records/member-id.js';
 import { machineInHeaders, memoryInHeaders } from './cluster-memory.js';
 

@@ -37,7 +37,7 @@ export interface ReplicaTls {
 export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
   /** Where this machine keeps its log and its state. It is created if it does not exist. */
   readonly directory: string;
-  /** The URL at which the other machines reach this one: `http://HOST:PORT`, or `https:` with `tls`. */
+  /** The URL at which the other machines reach this one: `http://HOST:PORT`, or `https:` with certificates in `tls`. */
   readonly url: string;
   /**
    * The URLs of some machines of the cluster. To bootstrap one, give its first machines the same list, with their own
@@ -66,8 +66,11 @@ export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
   readonly zone?: string;
   /** The address to bind, if it is not that of `url`, as behind a port mapping. */
   readonly listen?: { readonly host?: string; readonly port?: number };
-  /** Encrypts all connections. Without it, they are only authenticated. */
-  readonly tls?: ReplicaTls;
+  /**
+   * By default, the secret encrypts all connections. With certificates, those do, and the URLs are `https:`. `false` sends
+   * plain text, for a network that encrypts by itself. All machines need the same choice.
+   */
+  readonly tls?: ReplicaTls | false;
   /** Default 100. At least the round trip between two machines. */
   readonly heartbeatIntervalMs?: number;
   /** The silence after which a leader is replaced. Default: ten heartbeat intervals; at least five. */
@@ -126,6 +129,8 @@ export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extend
   /** The address to bind. */
   readonly address: { readonly host: string; readonly port: number };
   readonly listen: ReplicaEnvironment['network']['listen'];
+  /** The secret encrypts the connections. */
+  readonly encrypts: boolean;
   readonly dial: Dial;
   readonly logger: Logger;
 }
@@ -189,7 +194,9 @@ export function resolveOptions<State extends ReplicaState>(
     disk,
     listen: network.listen,
     address: { host: listen?.host ?? hostOf(url), port: listen?.port ?? Number(url.split(':').at(-1)) },
-    dial: { tls: checkedTls(tls, url), connect: network.connect },
+    // The simulator's connections are not those of the system, which TLS needs.
+    encrypts: tls === undefined && network.connect === undefined,
+    dial: { tls: checkedTls(tls === false ? undefined : tls, url), connect: network.connect },
     heartbeatIntervalMs: checkedInteger('heartbeatIntervalMs', heartbeatIntervalMs, 1),
     electionTimeoutMs: checkedInteger('electionTimeoutMs', electionTimeoutMs, 5 * heartbeatIntervalMs),
     clusterVersionDelayMs: checkedInteger('clusterVersionDelayMs', clusterVersionDelayMs, 0),
@@ -264,7 +271,7 @@ function checkedLabel(name: string, text: string): string {
 
 function checkedTls(tls: ReplicaTls | undefined, url: string): DialTls | undefined {
   if (url.startsWith('https:') !== (tls !== undefined))
-    throw invalidArgument('tls', 'must be given with an https url, and only then');
+    throw invalidArgument('tls', 'certificates must be given with an https url, and only then');
   if (tls === undefined) return undefined;
   const text = (pem: string | Uint8Array): string => Buffer.from(pem).toString();
   try {

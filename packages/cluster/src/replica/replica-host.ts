@@ -32,6 +32,7 @@ export function replicaHost<State extends ReplicaState>(
 ): MachineHost<ReplicaMember<State>> {
   const { url, peers, name, zone, secrets, logger, disk, dial, dataDir, heartbeatIntervalMs, electionTimeoutMs } =
     config;
+  const { encryption } = deps.port;
   const onLeaderChange = (): void => void events.emit('leader');
   const namedUrls = peers.filter((peer) => peer !== url);
   return {
@@ -51,7 +52,10 @@ export function replicaHost<State extends ReplicaState>(
       hasDynamicAddresses: false,
       advice: DEFAULT_ADVICE,
     }),
-    newDecider: (found) => newDecider(config, found),
+    newDecider: (found) => {
+      const decide = newDecider(config, found);
+      return encryption === null ? decide : () => encryption.checkDecision(decide);
+    },
     probeIntervalMs: 2 * heartbeatIntervalMs,
     prepareMember: async () => {
       refuseOlderCode(config, { version: await readVersionFile(dataDirectoryOf(dataDir).state, disk) });
@@ -68,7 +72,7 @@ export function replicaHost<State extends ReplicaState>(
       if (mode.kind === 'peer') {
         mode.member.node.on('leader-change', onLeaderChange).on('tick', () => events.emit('status'));
         mode.member.state.on('changed', () => events.emit('state'));
-      }
+      } else encryption?.followLeader(mode);
       events.emit('state');
     },
   };
@@ -100,7 +104,11 @@ function memberHost<State extends ReplicaState>(
       // A command may have been used for the first time while this member was stopped.
       if (config.commands !== undefined) await checkCodeWithPeers(config, formatId(clusterId));
     },
-    openState: (log) => openState(repair, config, log),
+    openState: async (opened) => {
+      const state = await openState(repair, config, opened);
+      deps.port.encryption?.followVersion(state, opened.log.format);
+      return state;
+    },
     nodeSettings: () => ({
       // The transport authenticates every stream, whichever side has dialled.
       requiresAuthentication: () => false,

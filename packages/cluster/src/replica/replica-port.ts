@@ -1,13 +1,15 @@
 /** The one port of a replica. It stays bound while the machine changes its role. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { isIP } from 'node:net';
+import { isIP, type Server as Listener } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import type { Upgrade } from '../channel/channel.js';
 import { MEMBERS_PATH } from '../peers/discovery.js';
 import { type EndpointMember, PeerEndpoint } from '../peers/peer-endpoint.js';
 import { ClusterError } from '../runtime/errors.js';
+import { Encryption } from './encryption.js';
 import type { ReplicaConfig } from './options.js';
+import { PLAIN_TEXT_HEADER } from './plain-text-rule.js';
 
 interface PortMember extends EndpointMember {
   /** Returns false if the path is unknown. */
@@ -19,8 +21,12 @@ const TIMEOUTS = { headersTimeout: 10_000, requestTimeout: 10_000 } as const;
 const NAME_TIMEOUTS = 10;
 
 export class ReplicaPort extends PeerEndpoint<PortMember> {
+  /** Null unless the secret encrypts. */
+  readonly encryption: Encryption | null;
   readonly #config: ReplicaConfig;
   readonly #server: Server;
+  /** The server that is bound. */
+  readonly #listener: Listener;
 
   constructor(config: ReplicaConfig) {
     super(config.secrets);
@@ -30,10 +36,13 @@ export class ReplicaPort extends PeerEndpoint<PortMember> {
     this.#server = tls === undefined ? createServer(TIMEOUTS) : createTlsServer({ ...TIMEOUTS, ...tls });
     this.#server.on('request', (request, response) => this.#answer(request, response));
     this.#server.on('upgrade', (...upgrade) => this.#upgrade(upgrade));
+    this.encryption = config.encrypts ? new Encryption(this, config) : null;
+    this.#listener = this.encryption?.sockets.serve(this.#server, () => this.backend !== null) ?? this.#server;
   }
 
   async listen(): Promise<void> {
     const { logger, electionTimeoutMs } = this.#config;
+    await this.encryption?.rule.load();
     const untilMs = performance.now() + NAME_TIMEOUTS * electionTimeoutMs;
     let error = await this.#bind();
     if (error?.code === 'unavailable') logger.warn({ code: 'waiting-for-dns' }, `waiting: ${error.message}`);
@@ -42,20 +51,23 @@ export class ReplicaPort extends PeerEndpoint<PortMember> {
       error = await this.#bind();
     }
     if (error !== null) throw error;
-    this.#server.on('error', (err) => logger.warn({ err }, 'could not accept a connection'));
+    this.#listener.on('error', (err) => logger.warn({ err }, 'could not accept a connection'));
   }
 
   close(): void {
     this.release();
     this.#server.close();
     this.#server.closeAllConnections();
+    if (this.encryption === null) return;
+    this.#listener.close();
+    this.encryption.sockets.close();
   }
 
   /** Resolves with the error, or null. */
   async #bind(): Promise<ClusterError | null> {
     const { address, listen } = this.#config;
     try {
-      await listen(this.#server, address);
+      await listen(this.#listener, address);
       return null;
     } catch (cause) {
       return bindError(address, cause as NodeJS.ErrnoException);
@@ -65,6 +77,8 @@ export class ReplicaPort extends PeerEndpoint<PortMember> {
   #answer(request: IncomingMessage, response: ServerResponse): void {
     request.resume();
     this.greet(request, response);
+    const rule = this.encryption?.rule.state ?? 'chosen';
+    response.setHeader(PLAIN_TEXT_HEADER, rule === 'undecided' ? 'refused' : rule);
     const report = this.backend?.clusterReport();
     if (request.url !== MEMBERS_PATH || this.isStandingBy) response.writeHead(404).end();
     else if (report) response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(report));

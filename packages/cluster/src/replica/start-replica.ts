@@ -84,7 +84,7 @@ export async function startReplicaOn<State extends ReplicaState>(
   const port = new ReplicaPort(config);
   try {
     await port.listen();
-    return await ReplicaHandle.start(port, config);
+    return await ReplicaHandle.start(port, { ...config, dial: port.encryption?.dial ?? config.dial });
   } catch (error) {
     port.close();
     throw toClusterError(error);

@@ -71,9 +71,11 @@ it(
   async () => {
     const { released, fleet, writer, deploy, voter, standby } = await startReleased();
     const [survivor, downgraded] = voter as [FleetMachine, FleetMachine];
-    await deploy(voter, current({ clusterVersionDelayMs: 0, maxClusterVersion: LAST_RELEASE.version }));
+    // Only without encryption can a standby of the release stay connected.
+    const plain = { clusterVersionDelayMs: 0, tls: false };
+    await deploy(voter, current({ ...plain, maxClusterVersion: LAST_RELEASE.version }));
     await planSays(survivor, `has maxClusterVersion: ${LAST_RELEASE.version}`);
-    await deploy(voter, current({ clusterVersionDelayMs: 0 }));
+    await deploy(voter, current(plain));
     const hasRisen = async () => (await statusOf(downgraded)).clusterVersion === NEWEST_CLUSTER_VERSION;
     await waitUntil('the cluster version has risen', hasRisen);
     await call(survivor.port, 'POST /policy', { failoverAfterMs: FAILOVER_MS });
@@ -98,3 +100,22 @@ it(
     await verify(fleet, [writer]);
   },
 );
+
+it('a new machine joins the release, and plain text ends when the cluster version has risen', LONG, async () => {
+  const { fleet, writer, deploy, voter, standby } = await startReleased();
+  const plainStatus = async ({ url }: FleetMachine) => (await fetch(`${url}/members`)).status;
+  fleet.env = current();
+  const added = await fleet.addStandby();
+  await call(added.port, 'POST /jobs', { ...JOB, id: 'forwarded to the release' });
+  await deploy(voter, current({ maxClusterVersion: LAST_RELEASE.version }));
+  for (const machine of voter) expect(await plainStatus(machine)).toBe(200);
+  await call(standby.port, 'POST /jobs', { ...JOB, id: 'forwarded by the release' });
+
+  await deploy(voter, current({ clusterVersionDelayMs: 0 }));
+  for (const machine of [...voter, added])
+    await waitUntil('plain text is refused', async () => (await plainStatus(machine)) === 426);
+  await waitUntil('the standby of the release is cut off', async () => (await statusOf(standby)).waitsFor !== null);
+  await deploy([standby], current());
+  await writer.stop();
+  await verify(fleet, [writer]);
+});
