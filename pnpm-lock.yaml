@@ -367,6 +367,21 @@ importers:
         specifier: 0.5.29
         version: 0.5.29
 
+  examples/name-registry:
+    dependencies:
+      '@understudy/membership':
+        specifier: workspace:*
+        version: link:../../packages/membership
+      '@understudy/raft-node':
+        specifier: workspace:*
+        version: link:../../packages/raft-node
+      '@understudy/transport-ws':
+        specifier: workspace:*
+        version: link:../../packages/transport-ws
+      '@understudy/wal-level':
+        specifier: workspace:*
+        version: link:../../packages/wal-level
+
   examples/web-app:
     dependencies:
       '@understudy/embedded':

@@ -1,3 +1,5 @@
+export { Autopilot, type AutopilotOptions } from './autopilot/autopilot.js';
+export type { AutopilotDeps, AutopilotNode } from './autopilot/contracts.js';
 export { type AddRequest, checkAddMember } from './commands/add-check.js';
 export { checkDrain, checkDrainCancel } from './commands/drain-check.js';
 export { checkLeave } from './commands/leave-check.js';

@@ -5,6 +5,7 @@ import { freePorts } from '@understudy/testbed';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startCounter } from '../examples/counter.js';
 import { replace } from '../examples/replace.js';
+import { ConfChangeTransition, ConfChangeType } from '../src/index.js';
 
 type Counter = Awaited<ReturnType<typeof startCounter>>;
 
@@ -88,4 +89,21 @@ test('a lost member is replaced by one that joins, which must not bootstrap or l
   await joined.stop();
   await wipe('4');
   await expectRefused(await start(4, listed, true), 'wiped');
+}, 60_000);
+
+test('a learner joins beside a dead voter, and passes on that no other disk may have that id', async () => {
+  const { start, wipe } = await counted(3);
+  const listed = [1, 2, 3, 4];
+  const survivors = [await start(1, listed), await start(2, listed)];
+  const { node } = await leaderOf(...survivors);
+  const index = await node.readBarrier();
+  const changes = [{ type: ConfChangeType.AddLearnerNode, nodeId: 4 }];
+  await node.changeMembership({ transition: ConfChangeTransition.Auto, changes, context: new Uint8Array() });
+  const learner = await start(4, listed, true);
+  await until(() => learner.node.appliedIndex >= index);
+  expect(await learner.read()).toBe(5);
+
+  await Promise.all(survivors.map((survivor) => survivor.stop()));
+  await wipe('3');
+  await expectRefused(await start(3, listed, true), 'wiped');
 }, 60_000);

@@ -5,7 +5,7 @@ import { invalid } from './options.js';
 import { type PeerPins, parsePins } from './peer-pins.js';
 
 export interface StoredPins extends PeerPins {
-  /** Every peer has pinned this member's directory. */
+  /** Enough peers have pinned this member's directory: see `PinnedAdmission`. */
   readonly accepted: boolean;
 }
 

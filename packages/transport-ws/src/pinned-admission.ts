@@ -2,11 +2,21 @@
  * Admission without a member table. Each member durably pins the directory with which it first sees a peer, and a new
  * directory gets no stream until every peer has pinned it. A majority would not do: empty directories can be one. So
  * once a directory has voted or acknowledged, no other can do so under its id while one of those peers remembers.
+ *
+ * A member that joins must not wait for the dead voter that it replaces. A majority of accepted voters is enough for it,
+ * since they are no empty directories. Accepted members pass their pins on, so those that they miss learn of it later.
  */
 import type { RaftLog } from '@understudy/raft-node';
 import { TransportError } from './errors.js';
 import type { Identity, PeerHello, Refusal, Verdict } from './identity.js';
-import { bootstrapsDiffer, directoriesDiffer, type PeerPins, parsePins, pinOf } from './peer-pins.js';
+import {
+  type AnnouncedPins,
+  bootstrapsDiffer,
+  directoriesDiffer,
+  isVouchedFor,
+  parsePins,
+  pinOf,
+} from './peer-pins.js';
 import { readPinFile, type StoredPins, writePinFile } from './pin-file.js';
 
 const CONFLICTS = {
@@ -15,16 +25,22 @@ const CONFLICTS = {
     'has another bootstrap list or cluster id. To join its cluster, start on an empty directory without bootstrap',
 };
 
+/** With more, a hello might be too long. Members that join then wait for all peers. */
+const MAX_ANNOUNCED_VOTERS = 12;
+
 type Conflict = keyof typeof CONFLICTS;
 
 export class PinnedAdmission {
   /** The ids of the other members. */
   peers: readonly number[] = [];
+  voters: () => readonly number[] = () => [];
   onFatal: (error: Error) => void = () => {};
   readonly #self: number;
   readonly #file: string;
   /** The peers whose hello had this member's pin. */
   readonly #pinnedBy = new Set<number>();
+  /** Those of them that are accepted, each with the voters that it knows. */
+  readonly #witnesses = new Map<number, readonly number[]>();
   /** The same pins as in the file. */
   #pins: StoredPins;
   #hasFailed = false;
@@ -51,15 +67,18 @@ export class PinnedAdmission {
    * replacement.
    */
   get text(): string {
-    const { initial, directories } = this.#pins;
+    const { initial, directories, accepted } = this.#pins;
+    const voters = this.voters();
     const current = [this.#self, ...this.peers].map((id) => [id, directories[id]]);
-    return JSON.stringify({ initial, directories: Object.fromEntries(current) });
+    const announces = accepted && voters.length <= MAX_ANNOUNCED_VOTERS;
+    return JSON.stringify({ initial, directories: Object.fromEntries(current), ...(announces && { voters }) });
   }
 
   /** The members that have yet to pin this one. */
   get awaited(): readonly number[] {
     const { accepted, initial } = this.#pins;
     if (accepted || this.#hasFailed) return [];
+    if (!initial.includes(this.#self) && isVouchedFor(this.#self, this.#witnesses)) return [];
     const needed = new Set([...this.peers, ...(initial.includes(this.#self) ? initial : [])]);
     return [...needed].filter((id) => id !== this.#self && !this.#pinnedBy.has(id));
   }
@@ -88,11 +107,15 @@ export class PinnedAdmission {
     if (by === 'peer' && (reason === 'wiped' || reason === 'wrong-cluster')) this.#conflict(peer, reason);
   }
 
-  #meet(peer: number, pin: string, theirs: PeerPins): void {
+  #meet(peer: number, pin: string, theirs: AnnouncedPins): void {
     const { initial, directories, accepted } = this.#pins;
     if (initial.length === 0 && theirs.initial.length > 0) this.#save({ initial: theirs.initial });
-    if (!(peer in directories)) this.#save({ directories: { ...directories, [peer]: pin } });
-    if (this.#self in theirs.directories) this.#pinnedBy.add(peer);
+    const met = { ...(theirs.voters && theirs.directories), [peer]: pin };
+    if (Object.keys(met).some((id) => !(id in directories))) this.#save({ directories: { ...met, ...directories } });
+    if (this.#self in theirs.directories) {
+      this.#pinnedBy.add(peer);
+      if (theirs.voters !== undefined) this.#witnesses.set(peer, theirs.voters);
+    }
     if (!accepted && this.awaited.length === 0) this.#save({ accepted: true });
   }
 

@@ -31,7 +31,8 @@ const MAX_MEMBERS = 32;
 
 /**
  * A transport that refuses a member that has lost its data directory or has a different bootstrap list; the refused
- * member's node fails. A new member connects only after all of its peers have recorded its directory id.
+ * member's node fails. An initial member connects only after all of its peers have recorded its directory id, and one that
+ * joins after a majority of the voters has.
  */
 export class PinnedTransport extends WsTransport {
   readonly #admission: PinnedAdmission;
@@ -65,12 +66,13 @@ export class PinnedTransport extends WsTransport {
   }
 
   override start(handlers: TransportHandlers): void {
+    this.#admission.voters = () => handlers.voters?.() ?? [];
     super.start(handlers);
     this.#admission.onFatal = (error) => handlers.onFatal?.(error);
     this.#timer = setTimeout(() => {
       const { awaited } = this.#admission;
       if (awaited.length > 0)
-        this.#logger.warn('this member is new, and waits until all its peers have met it', { awaited });
+        this.#logger.warn('this member is new, and waits until its peers have met it', { awaited });
     }, this.#faultAfterMs);
   }
 

@@ -89,6 +89,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/cluster/test/e2e/roles.test.ts',
   'packages/embedded/test/e2e/advice.test.ts',
   'packages/embedded/test/e2e/examples.test.ts',
+  'packages/raft-node/test/e2e/name-registry.test.ts',
   'packages/embedded/test/e2e/rotation.test.ts',
   'packages/embedded/test/e2e/second-cluster.test.ts',
   'packages/embedded/test/e2e/tokens.test.ts',

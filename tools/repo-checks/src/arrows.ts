@@ -44,7 +44,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/membership': {
     pure: true,
     testImports: ['testbed'],
-    folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis', 'internal'],
+    folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis', 'autopilot', 'internal'],
     cyclesIn: ['view', 'planner'],
   },
   'packages/waiting': {},

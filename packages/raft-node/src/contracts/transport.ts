@@ -43,6 +43,8 @@ export interface TransportHandlers {
    * for snapshots and for a peer that catches up. A transport that ignores it may cause elections on narrow links.
    */
   maxQueueDelayMs?(peer: number, stream: 'bulk' | 'snapshot'): number;
+  /** The voters of the applied configuration, with the outgoing ones of a joint one. For a transport that admits peers. */
+  voters?(): readonly number[];
   /** This member cannot take part, for example since its peers refuse it for good. The node fails with this cause. */
   onFatal?(error: Error): void;
 }

@@ -98,6 +98,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   readonly #ticker: Ticker;
   /** Ends the handover of a stopping leader; null before it begins. */
   #handover: AbortController | null = null;
+  #addresses: readonly PeerAddress[] = [];
   #hadLeader = false;
   #staging: Staging<StagedSnapshot> | null = null;
   /** The last `leader-change` named this member. */
@@ -147,6 +148,10 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
 
   get id(): number {
     return this.#options.id;
+  }
+
+  get electionTimeoutMs(): number {
+    return this.#options.electionTimeoutMs;
   }
 
   /** False once the node has failed or stopped. */
@@ -301,6 +306,17 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     const others = peers.filter((peer) => peer.id !== this.id);
     this.#core.retainPeers(new Set(others.map((peer) => peer.id)));
     this.#deps.transport.setPeers(others);
+    this.#addresses = others;
+  }
+
+  /** The other machines of the last `setPeerAddresses`, members or not, and whether the transport is connected to each. */
+  peerAddresses(): (PeerAddress & { readonly connected: boolean })[] {
+    const { transport } = this.#deps;
+    return this.#addresses.map(({ id, urls }) => ({
+      id,
+      urls,
+      connected: transport.peerStatus(id)?.connected === true,
+    }));
   }
 
   /** The state of this member and, on the leader, of its peers. */
@@ -352,6 +368,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       },
       onPeerDead: (peer) => core.peerDead(peer),
       maxQueueDelayMs: (peer, stream) => core.maxQueueDelayMs(peer, stream),
+      voters: () => [...new Set([...core.confState.voters, ...core.confState.votersOutgoing])],
       onFatal: (error) => core.transportFailed(error),
     });
     this.#ticker.start();
