@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { cp, readdir, rm } from 'node:fs/promises';
+import type { TcpNetConnectOpts } from 'node:net';
 import { join } from 'node:path';
 import { describeFault } from '@understudy/membership';
 import { ConfChangeType } from '@understudy/raft-core';
@@ -12,6 +13,7 @@ import { changeOf } from '../src/ladder/planned-change.js';
 import type { ClusterChange } from '../src/machine/mode.js';
 import { runMachine } from '../src/machine/run-machine.js';
 import { Tasks } from '../src/member/tasks.js';
+import { SecretTls } from '../src/net/secret-tls.js';
 import { survey } from '../src/peers/discovery.js';
 import { formatId } from '../src/records/member-id.js';
 import { newMemberRecord } from '../src/records/member-record.js';
@@ -19,7 +21,7 @@ import { resolveOptions } from '../src/replica/options.js';
 import { replicaHost } from '../src/replica/replica-host.js';
 import { ReplicaPort } from '../src/replica/replica-port.js';
 import { clusterReport } from './fixtures.js';
-import { type Machine, machines, startAll, Words } from './machines.js';
+import { type Machine, machines, SECRET, startAll, Words } from './machines.js';
 import { onlyVoter, startAsMember, voterAndLearner } from './running-member.js';
 
 const FAULT = new Error('an injected fault');
@@ -32,6 +34,13 @@ async function receiptsOf({ directory }: Machine): Promise<boolean[]> {
 }
 
 const standsBy = ({ replica }: Machine) => expect.poll(() => replica.status().role).toBe('standby');
+
+/** What a machine answers to a caller that has the secret. */
+function ask({ url }: { url: string }) {
+  const tls = new SecretTls(console, { purpose: 'cluster', secrets: [SECRET] });
+  const connect = (to: object) => tls.connect(to as TcpNetConnectOpts, 'understudy-replica');
+  return survey([url], { tls: undefined, connect }, 60_000);
+}
 
 describe('data that is set aside', () => {
   it('has a receipt after each confirmed removal, and the machine returns as a new member', async () => {
@@ -55,9 +64,7 @@ describe('data that is set aside', () => {
     expect(await receiptsOf(voter)).toEqual([false]);
     await voter.replica.stop();
     await voter.start();
-    expect(await survey([voter.url], undefined, 60_000)).toMatchObject([
-      { kind: 'remembers', clusterId: formatId(mode.member.clusterId) },
-    ]);
+    expect(await ask(voter)).toMatchObject([{ kind: 'remembers', clusterId: formatId(mode.member.clusterId) }]);
     await expect(other.start({ directory: voter.directory })).rejects.toMatchObject({ code: 'in-use' });
     await voter.replica.stop();
     await expect(other.start({ directory: voter.directory, peers: [other.url] })).rejects.toThrow('was used at');
@@ -229,5 +236,5 @@ it('a machine that waits to bootstrap locks its directory, and announces one reg
   await expect(other.start({ directory: machine.directory })).rejects.toMatchObject({ code: 'in-use' });
   await machine.replica.stop();
   await machine.start();
-  expect(await survey([machine.url], undefined, 60_000)).toMatchObject([{ kind: 'none', registration }]);
+  expect(await ask(machine)).toMatchObject([{ kind: 'none', registration }]);
 });

@@ -48,13 +48,12 @@ export class Encryption {
     };
   }
 
-  /** Makes a new cluster refuse plain text, and refuses a new machine whose settings differ from all members that it meets. */
+  /** Refuses a new machine whose secret or `tls` differs from that of every member that it meets. */
   async checkDecision(decide: () => Promise<Decision>): Promise<Decision> {
     this.#mismatch = null;
     const decision = await decide();
-    if (this.rule.state === 'undecided' && this.#mismatch !== null) return { kind: 'refuse', error: this.#mismatch };
-    if (decision.kind === 'bootstrap') await this.rule.decide(false);
-    return decision;
+    const error = this.rule.state === 'undecided' ? this.#mismatch : null;
+    return error === null ? decision : { kind: 'refuse', error };
   }
 
   /** `format` is that of the member's log, which may know of a version that the saved state lacks. */

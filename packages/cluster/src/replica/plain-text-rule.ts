@@ -4,6 +4,7 @@
  * and a file in the directory keeps it.
  */
 
+import { join } from 'node:path';
 import { writeDurably } from '@understudy/store/internal';
 import { isUnused, namesIn } from '../directory/data-directory.js';
 import type { ReplicaConfig } from './options.js';
@@ -52,9 +53,25 @@ export class PlainTextRule {
     return this.#saved;
   }
 
-  /** This machine has met a cluster, or bootstraps one. It must not store anything of that cluster before this resolves. */
+  /** This machine has met a cluster. It must not store anything of that cluster before this resolves. */
   async decide(acceptsPlainText: boolean): Promise<void> {
     if (this.state === 'undecided' && acceptsPlainText) this.state = 'accepted';
     else if (this.state !== 'accepted') await this.refuse();
+  }
+
+  /**
+   * Runs the first step that may write a member's data. If no cluster was met before, it is that of a new one. A step that
+   * fails and writes nothing leaves no file either.
+   */
+  async whileCreatingMember<Value>(step: () => Promise<Value>): Promise<Value> {
+    if (this.state !== 'undecided') return step();
+    const { dataDir, disk } = this.#config;
+    await this.refuse();
+    try {
+      return await step();
+    } catch (error) {
+      if (await isUnused(dataDir, disk)) await disk.remove(join(dataDir, FILE));
+      throw error;
+    }
   }
 }

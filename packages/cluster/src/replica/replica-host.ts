@@ -83,6 +83,7 @@ function memberHost<State extends ReplicaState>(
   config: ReplicaConfig<State>,
 ): MemberHost<ReplicaMember<State>> {
   const { dataDir, disk, logger } = config;
+  const { encryption } = deps.port;
   const repair: LogRepairDeps = {
     logger,
     refuse: (damage) =>
@@ -92,7 +93,10 @@ function memberHost<State extends ReplicaState>(
   };
   return {
     logOptions: LOG_OPTIONS,
-    restore: (plan) => restoreMember(config, plan, LOG_OPTIONS),
+    restore: (plan) => {
+      const restore = (): Promise<boolean> => restoreMember(config, plan, LOG_OPTIONS);
+      return encryption?.rule.whileCreatingMember(restore) ?? restore();
+    },
     openLog: (wal, logOptions) =>
       openOrRepairLog({
         ...repair,
@@ -106,7 +110,7 @@ function memberHost<State extends ReplicaState>(
     },
     openState: async (opened) => {
       const state = await openState(repair, config, opened);
-      deps.port.encryption?.followVersion(state, opened.log.format);
+      encryption?.followVersion(state, opened.log.format);
       return state;
     },
     nodeSettings: () => ({
