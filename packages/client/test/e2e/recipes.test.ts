@@ -118,13 +118,18 @@ describeWays('one server', (way) => {
     });
 
     it('is left to a successor that takes it over, and comes back when that goes', async () => {
+      const changes = other.watch('shared');
+      await changes.started;
       await using first = await client.register('shared', 'first');
       const [second] = await Promise.all([other.register('shared', 'second'), once(first, 'lost')]);
-      expect((await client.get('shared')).kv).toMatchObject({ version: 2 });
+      // It waits for the turn of the background work, and is refused without a write.
+      await expect(first.set('v'.repeat(1_600_000))).rejects.toThrow();
       await Promise.all([second.close(), once(first, 'restored')]);
       await using _third = await other.register('shared', 'third');
       await first.close();
-      expect(await stored('shared')).toBe('third');
+      const values: string[] = [];
+      for await (const { kv } of changes) if (values.push(kv.text()) === 5) break;
+      expect([values, await stored('shared')]).toEqual([['first', 'second', '', 'first', 'third'], 'third']);
     });
 
     it.for(['close', 'its signal', "the client's close"])('is deleted by %s', async (how) => {
