@@ -474,6 +474,9 @@ importers:
       '@understudy/waiting':
         specifier: workspace:*
         version: link:../waiting
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
 
   packages/data-dir:
     dependencies:

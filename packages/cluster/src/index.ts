@@ -25,3 +25,4 @@ export { ClusterError, type ClusterErrorCode } from './runtime/errors.js';
 export type { DatabaseState, LoggedCommand, MemoryState, ReplicaState, StateFactory } from './state/contracts.js';
 export { defineState, type StateDefinition } from './state/typed/define-state.js';
 export type { Commands } from './state/typed/defined-state.js';
+export type { CommandContext } from './state/typed/entry-context.js';

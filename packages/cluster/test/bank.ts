@@ -1,5 +1,6 @@
 /** A bank from `defineState`, on the tests' machines. */
 
+import { randomInt } from 'node:crypto';
 import { expect } from 'vitest';
 import { defineState, type ReplicaOptions, startReplica } from '../src/index.js';
 import { type Machine, PATIENCE } from './machines.js';
@@ -13,7 +14,8 @@ export const bank = defineState({
       account.balance += amount - version;
       return account;
     },
-    gamble: ({ account }) => (account.balance = Math.random()),
+    /** Each member gets another number. */
+    gamble: ({ account }) => (account.balance = randomInt(2 ** 40)),
   },
 });
 

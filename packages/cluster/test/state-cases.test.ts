@@ -1,4 +1,3 @@
-import assert from 'node:assert';
 import { randomUUID } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { defineState, type MemoryState } from '../src/index.js';
@@ -87,7 +86,6 @@ it.each<[string, string, Change]>([
 ])('a state that %s fails', (_name, message, change) => expect(runAll(change)).rejects.toThrow(message));
 
 it.each<[string, (state: { list: unknown[] }) => void]>([
-  ['has changed the state before it threw', ({ list }) => assert(list.push(0) === 0)],
   ['has thrown TypeError', ({ list }) => (list[9] as string).length],
   ['state.list[1] is a function', ({ list }) => list.push(() => 0)],
 ])('a typed command fails the cases: %s', async (message, faulty) => {

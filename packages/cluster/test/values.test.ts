@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defineState } from '../src/index.js';
-import { canonicalText } from '../src/state/typed/canonical-text.js';
+import { canonicalText } from '../src/state/typed/legacy/canonical-text.js';
 import { copyValue } from '../src/state/values.js';
 
 it('a copy equals its value, and shares nothing with it', () => {
@@ -84,22 +84,12 @@ it('a command gets exactly its input, whether JSON can hold it or not', () => {
   expect(inputs.map((input) => echo().apply({ index: 1, data: echo.encode('echo', input) }))).toStrictEqual(inputs);
 });
 
-it('a saved state gains the fields that newer code adds, but not those that a command has deleted', () => {
-  const commands = { nothing: () => undefined };
-  const old = defineState({ initial: { kept: 1, deleted: 1 }, commands })();
-  Reflect.deleteProperty(old.data, 'deleted');
-  const upgraded = defineState({ initial: { kept: 2, deleted: 2, added: 2 }, commands })();
-  upgraded.restore(old.serialize());
-  expect(upgraded.data).toEqual({ kept: 1, added: 2 });
-});
-
-it('a rollback drops the fields of the newer code, unless they were used', () => {
-  const commands = { nothing: () => undefined };
-  const upgraded = defineState({ initial: { kept: 1, unused: [], used: [0] }, commands })();
-  upgraded.data.used.push(1);
-  const old = defineState({ initial: { kept: 1 }, commands })();
-  old.restore(upgraded.serialize());
-  expect(old.data).toEqual({ kept: 1, used: [0, 1] });
+it('a copy has any depth, and keeps the objects that it cannot copy', () => {
+  let chain: object = { url: new URL('https://shop.example/') };
+  for (let level = 0; level < 50_000; level++) chain = { previous: chain };
+  let copy = copyValue(chain);
+  while ('previous' in copy) copy = copy.previous as object;
+  expect(String(Reflect.get(copy, 'url'))).toBe('https://shop.example/');
 });
 
 it.each([

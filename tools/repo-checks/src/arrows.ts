@@ -32,9 +32,9 @@ export interface Layer {
 /** A row names packages without their scope. */
 type LayerRow = Partial<Omit<Layer, 'folder' | 'name'>>;
 
-/** The key-value store, its command lines and Kubernetes. `Object.keys` and the `flags:` of a file are not meant. */
+/** The key-value store, its command lines and Kubernetes. JavaScript's own `keys` and the `flags:` of a file are not meant. */
 const SERVER_TERMS = [
-  /etcd|mvcc|(?<!\.)\bkeys\b/i,
+  /etcd|mvcc|(?<!\.)\bkeys\b(?!\(\): (Map|Set)Iterator)/i,
   /\b(understudy)?ctl\b|\bflags?\b(?!: ')|(?<![\w-])--[a-z][a-z-]+/i,
   /kube|k8s|stateful-?set|\bpods?\b/i,
 ];

@@ -5,9 +5,9 @@ import { campaignRuns } from './campaign-runs.js';
 
 const COVERED = [
   'commands that are not deployed',
+  'commands that throw',
   'old standbys passed over',
   'slips that end in a refusal',
-  'slips that end in a warning',
   'slips that end in a stopped rollout',
   'stops with a save',
   'stops without a save',

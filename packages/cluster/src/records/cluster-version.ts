@@ -7,7 +7,7 @@
  * 3. The version itself is stored and raised by a command.
  * 4. Leaving, the ring of events, backups, live migration, and value files.
  * 5. Members fetch records from each other to repair corruption. The state records where the backups are.
- * 6. Replicas raise their version by a command too.
+ * 6. Replicas raise their version by a command too. Their typed commands are transactions, and `initial` is used once.
  */
 
 import { PROTOCOL_MAX } from '@understudy/transport-ws';

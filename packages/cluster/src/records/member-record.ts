@@ -36,10 +36,8 @@ interface PublishedApp {
   readonly commands?: readonly string[];
   /** The hash of a typed state's fields. */
   readonly shape?: string;
-  /** The top-level fields of a typed state that the log has not added yet, and those that this code does not have. */
+  /** The top-level fields of a typed state that the log has not added yet. 0.2.0 needs `dropped`, which stays empty. */
   readonly fields?: { readonly unlogged: readonly string[]; readonly dropped: readonly string[] };
-  /** The paths of the new fields that this member's records seem to lack, for a warning. */
-  readonly lacks?: string;
   /** A value in this member's state that a restart would change. */
   readonly flaw?: { readonly text: string; readonly isHarmful: boolean };
 }

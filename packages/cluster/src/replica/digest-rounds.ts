@@ -76,6 +76,11 @@ export class DigestRounds {
     return cause && `this member is not compared with the others, since ${cause}`;
   }
 
+  /** See `OwnDigest.skipped`. */
+  get skipped(): readonly string[] {
+    return this.#digest.skipped;
+  }
+
   /** What is usual during a deploy. */
   explain(): string[] {
     const { state } = this.#member;

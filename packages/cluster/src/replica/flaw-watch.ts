@@ -1,4 +1,8 @@
-/** Searches a typed state, a little at each heartbeat, for a value that a restart would change. */
+/**
+ * Searches a typed state, a little at each heartbeat, for a value that a restart would change. A transaction stores none, so
+ * the search runs after a start, after a failed save, and after commands that were no transactions. It is repeated until the
+ * value is gone.
+ */
 
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import { type Flaw, FlawSearch, isHarmful } from '../state/typed/plain-data.js';
@@ -10,8 +14,6 @@ const MAX_SHARE = 0.03;
 const KEPT_MS = 10_000;
 
 export class FlawWatch {
-  /** The paths of the objects that have too many fields to be searched or compared. */
-  skipped: readonly string[] = [];
   readonly #state: ClusterStateMachine;
   readonly #sliceMs: number;
   #found: Flaw | null = null;
@@ -33,21 +35,20 @@ export class FlawWatch {
   get flaw(): { readonly text: string; readonly isHarmful: boolean } | undefined {
     const found = this.#found;
     if (!this.#state.saves.isUnsavable) return found ? { text: found.text, isHarmful: isHarmful(found) } : undefined;
-    const cause = found?.text ?? 'the last save has found a value that is not plain data';
+    const cause = found?.text ?? 'the last save has found a value that is not plain data, or nests too deeply';
     return { text: `${cause}. Meanwhile the log grows, and no backup or new member gets the state`, isHarmful: true };
   }
 
   tick(): void {
-    const { typed, changedIndex } = this.#state;
-    if (typed === null || (this.#search === null && changedIndex === this.#searchedIndex)) return;
+    const { typed, changedIndex, uncheckedIndex, saves } = this.#state;
+    const dueIndex = this.#found !== null || saves.isUnsavable ? changedIndex : uncheckedIndex;
+    if (typed === null || (this.#search === null && dueIndex <= this.#searchedIndex)) return;
     if (this.#search === null) this.#searchedIndex = changedIndex;
     this.#search ??= new FlawSearch(typed.data, 'state');
     const search = this.#search;
     const isComplete = this.#advance(search);
     if (isComplete || this.#found === null) this.#note(search.flaw);
-    if (!isComplete) return;
-    this.skipped = search.walk.skipped;
-    this.#search = null;
+    if (isComplete) this.#search = null;
   }
 
   #note(flaw: Flaw | null): void {

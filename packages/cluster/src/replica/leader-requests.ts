@@ -104,8 +104,7 @@ function whyNoVoterMayStop(
   question: RolloutQuestion,
 ): string | null {
   const difference = checks.difference();
-  if (difference !== null && (difference.outvoted.length > 0 || checks.versionsDiffer))
-    return `no voter may stop yet: ${difference.text}`;
+  if (difference?.isCertain) return `no voter may stop yet: ${difference.text}`;
   const harm = checks.whyRestartHarms(view.members.flatMap(({ id, answers }) => (answers ? id : [])));
   if (harm !== null) return `no voter may stop yet: ${harm}`;
   // The check lets a leader through so that it gets clients, which says nothing about stopping a voter.

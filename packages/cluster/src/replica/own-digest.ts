@@ -6,7 +6,7 @@
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import type { Digest } from '../state/comparison.js';
 import type { ReplicaState } from '../state/contracts.js';
-import { unsettledFields } from '../state/deployed-code.js';
+import { unloggedFields } from '../state/deployed-code.js';
 import type { PartialDigest } from '../state/typed/digest.js';
 import { hashOf } from '../state/values.js';
 import type { ReplicaConfig } from './options.js';
@@ -16,6 +16,8 @@ const SUSPENDED_MS = 3_600_000;
 type Method = 'digest' | 'serialize';
 
 export class OwnDigest {
+  /** The paths of the objects that the last digest of a typed state has left out, for their many fields. */
+  skipped: readonly string[] = [];
   readonly #state: ClusterStateMachine;
   readonly #config: ReplicaConfig;
   /** Null unless the digest of a typed state lacks further parts. */
@@ -53,10 +55,12 @@ export class OwnDigest {
   /** Returns null if the digest needs further parts, or if this member has none for the round. */
   begin(): Digest | null {
     return this.#guarded(() => {
-      const { typed, members } = this.#state;
+      const { typed, members, whyTooNew } = this.#state;
       if (typed === null) return this.#ofUsersMethod();
+      // Until then, each member has its own `initial`.
+      if (whyTooNew !== null) return null;
       // This member's own fields may not be published yet. Its digest is then compared with no other.
-      const leftOut = new Set([...unsettledFields(members.list()), ...typed.unloggedFields]);
+      const leftOut = new Set([...unloggedFields(members.list()), ...(typed.legacyFields?.unlogged ?? [])]);
       this.#partial = typed.beginDigest([...leftOut].sort());
       return this.#afterNextPart();
     });
@@ -101,6 +105,7 @@ export class OwnDigest {
     const hash = partial?.addPart();
     if (!partial || !hash) return null;
     this.#partial = null;
+    this.skipped = partial.skipped;
     const { changedIndex, comparison } = this.#state;
     const { version } = this.#config;
     const basis = partial.basis(changedIndex > comparison.index);

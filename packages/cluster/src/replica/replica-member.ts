@@ -28,6 +28,7 @@ import { encodeEntry } from '../state/entries.js';
 import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
 import { type TableCommand, type TableOutcome, tableCommands } from '../tables/table-commands.js';
+import { admitForwarded } from './forwarded-command.js';
 import { IdentifiedProposals } from './identified-proposals.js';
 import { answerAsLeader, type LeaderRequest } from './leader-requests.js';
 import type { ReplicaConfig } from './options.js';
@@ -65,7 +66,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     const { member } = start;
     const { id, node, state } = member;
     const versions = new Versions(member, config);
-    const checks = new StateChecks(member, versions, config);
+    const checks = new StateChecks(member, config);
     const local = localMember(member, config, () => {
       const { flaw } = checks.flaws;
       return { ...versions.ownApp, ...(flaw && { flaw }) };
@@ -88,14 +89,12 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
       void versions.advance(true);
       if (state.members.list().length > 1) void this.#cutLog();
     });
-    state.on('members', () => void versions.advance(this.#hasJoined));
+    for (const table of ['members', 'ladder'] as const) state.on(table, () => void versions.advance(this.#hasJoined));
     start.tasks.every(config.heartbeatIntervalMs, () => {
       void versions.advance(this.#hasJoined);
-      versions.followFields();
       checks.tick();
     });
     void this.ended.then(() => {
-      versions.followFields();
       for (const channel of this.#channels) channel.close('the member has stopped');
     });
     member.setPeerCallHandler(async (body, from) => {
@@ -133,6 +132,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
     if (state.readable === null) throw new ClusterError('unavailable', 'the state is being replaced');
     if (state.applied.index < this.#committedAtStart || state.members.get(id) === undefined)
       throw new ClusterError('unavailable', 'this member is catching up');
+    if (state.whyTooNew !== null) throw new ClusterError('unavailable', state.whyTooNew);
     return state.readable;
   }
 
@@ -190,7 +190,7 @@ export class ReplicaMember<State extends ReplicaState> extends MemberMode<Member
   async #propose(kind: 'propose' | 'propose-once', entry: Uint8Array, timeoutMs: number): Promise<unknown> {
     this.#checkAcceptsCommands();
     if (kind === 'propose') return this.member.node.propose(entry, { timeoutMs, local: true });
-    return this.identified.asLeader(entry, timeoutMs, async () => {
+    return this.identified.asLeader(admitForwarded(entry), timeoutMs, async () => {
       await this.#leadership.confirm({ timeoutMs });
       this.#checkAcceptsCommands();
     });

@@ -7,13 +7,12 @@ import { whyClonesAreNotPortable } from '../state/clone-format.js';
 import type { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import { codeVersionOf } from '../state/deployed-code.js';
 import { isBug } from '../state/typed/command-result.js';
-import { describePaths } from '../state/typed/shape.js';
+import type { Throw } from '../state/typed/defined-state.js';
 import { MAX_FIELDS } from '../state/typed/walk.js';
 import { DigestRounds } from './digest-rounds.js';
 import { FlawWatch } from './flaw-watch.js';
 import type { ReplicaConfig } from './options.js';
 import type { StateDifference } from './replica.js';
-import type { Versions } from './versions.js';
 
 /** A warning, or a bug of one command, is logged at most once in this time. */
 const LOG_INTERVAL_MS = 60_000;
@@ -26,24 +25,24 @@ export class StateChecks {
   readonly flaws: FlawWatch;
   readonly #member: Member;
   readonly #config: ReplicaConfig;
-  readonly #versions: Versions;
   /** When each warning last held, and when each command's bug was last logged. */
   readonly #seenAtMs = new Map<string, number>();
+  /** The commands whose undone changes were logged. */
+  readonly #undone = new Set<string>();
   readonly #unknownFormat = whyClonesAreNotPortable();
   #loggedText: string | undefined;
   #isHandingOver = false;
 
-  constructor(member: Member, versions: Versions, config: ReplicaConfig) {
+  constructor(member: Member, config: ReplicaConfig) {
     this.rounds = new DigestRounds(member, config);
     this.flaws = new FlawWatch(member.state, config.heartbeatIntervalMs);
     this.#member = member;
-    this.#versions = versions;
     this.#config = config;
-    if (member.state.typed !== null) member.state.typed.onThrow = (error, command) => this.#logBug(error, command);
+    if (member.state.typed !== null) member.state.typed.onThrow = (thrown) => this.#logThrow(thrown);
   }
 
   /** Whether members of different versions certainly differ. */
-  get versionsDiffer(): boolean {
+  get #versionsDiffer(): boolean {
     const { differing } = this.#member.state.comparison;
     return differing.some(({ spansVersions }) => spansVersions) && this.#deployedVersions().length > 1;
   }
@@ -89,9 +88,9 @@ export class StateChecks {
     const effect = !isCertain
       ? 'The states may still be equal; give them a digest() to be sure'
       : outvoted.length === 0
-        ? `${this.versionsDiffer ? 'No member is outvoted' : 'No majority agrees'}, so all members go on serving`
+        ? `${this.#versionsDiffer ? 'No member is outvoted' : 'No majority agrees'}, so all members go on serving`
         : `A majority agrees, so ${namesOf(outvoted)} must not serve or lead`;
-    const advice = this.versionsDiffer ? `${this.#adviseRollback()}. ` : '';
+    const advice = this.#versionsDiffer ? `${this.#adviseRollback()}. ` : '';
     const text = `${found}. ${effect}. ${advice}See "Repair a difference" in the reference`;
     return { members: urlsOf(differing), outvoted: urlsOf(outvoted), agreedIndex, isCertain, text };
   }
@@ -121,30 +120,17 @@ export class StateChecks {
     const { electionTimeoutMs } = this.#config;
     const blockedMs = state.saves.last?.blockedMs ?? 0;
     const [flaw] = this.#flawsOf([id, ...state.members.list().map((member) => member.id)]);
-    const [skipped] = this.flaws.skipped;
+    const [skipped] = this.rounds.skipped;
     const texts = {
       [state.saves.isUnsavable ? 'cannot-save' : 'not-plain-data']: flaw?.text,
       'slow-state':
         blockedMs > electionTimeoutMs / 2 &&
         `saving the state blocked this member for ${Math.round(blockedMs)} ms, and causes elections from about ${electionTimeoutMs} ms; raise electionTimeoutMs, or keep less in memory`,
       'no-digest': this.rounds.whyNotCompared(),
-      'large-object':
-        skipped && `${skipped} is not compared or checked, since it has over ${MAX_FIELDS} fields; use a Map`,
-      'missing-fields': this.#versions.whyFieldsAreMissing(),
-      'incomplete-records': this.#whyRecordsSeemIncomplete(),
+      'large-object': skipped && `${skipped} is not compared, since it has over ${MAX_FIELDS} fields; use a Map`,
       'unknown-format': this.#unknownFormat,
     };
     return Object.entries(texts).flatMap(([code, text]) => (text ? [[code, text]] : []));
-  }
-
-  /** The leader may run the former code, so each member also reports what the others have published. */
-  #whyRecordsSeemIncomplete(): string | null {
-    const { id: ownId, state } = this.#member;
-    const own = state.typed?.lacking ?? [];
-    const other = state.members.list().find(({ id, protocol }) => id !== ownId && protocol?.app?.lacks);
-    const [id, paths] = own.length > 0 ? [ownId, describePaths(own)] : [other?.id, other?.protocol?.app?.lacks];
-    if (id === undefined) return null;
-    return `the stored state lacks ${paths}, which initial has on ${nameById(state, id)} and which is not added automatically. If the code needs it, set it in migrate, at a version that is not in force yet`;
   }
 
   #flawsOf(memberIds: readonly number[]): { readonly text: string; readonly isHarmful: boolean }[] {
@@ -155,8 +141,15 @@ export class StateChecks {
     });
   }
 
-  #logBug(error: unknown, command: string): void {
+  #logThrow({ command, error, wasUndone }: Throw): void {
     const subject = `the command ${command}`;
+    if (wasUndone && !this.#undone.has(command)) {
+      this.#undone.add(command);
+      this.#config.logger.warn(
+        { code: 'command-undone', command },
+        `${subject} has thrown after it had changed the state, so its changes were undone. To keep them, return a result instead`,
+      );
+    }
     if (!isBug(error) || !this.#isNews(subject)) return;
     this.#seenAtMs.set(subject, performance.now());
     this.#config.logger.error({ code: 'command-failed', err: error }, `${subject} has thrown a ${error.name}`);

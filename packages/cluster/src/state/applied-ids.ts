@@ -54,7 +54,13 @@ export class AppliedIds {
   resultOf(id: string): { readonly value: unknown } | null {
     const result = this.#byId.get(id)?.[2] ?? null;
     if (result === null) return null;
-    return { value: result.startsWith(CLONE_START) ? deserialize(Buffer.from(result, 'base64')) : JSON.parse(result) };
+    if (!result.startsWith(CLONE_START)) return { value: JSON.parse(result) };
+    try {
+      return { value: deserialize(Buffer.from(result, 'base64')) };
+    } catch {
+      // 0.2.0 has kept results that are too deep to be read.
+      return null;
+    }
   }
 
   add(id: string, index: number, result: unknown, name?: string): void {

@@ -15,20 +15,38 @@ import type { MemberState } from '../tables/member-state.js';
 import type { MemberTable } from '../tables/member-table.js';
 import type { StandbyTable } from '../tables/standby-table.js';
 import { type TableCommand, tableCommands } from '../tables/table-commands.js';
-import { CheckpointTables } from './checkpoint.js';
+import { CheckpointTables, TRANSACTIONS_SINCE } from './checkpoint.js';
 import type { Comparison, ComparisonStep } from './comparison.js';
 import type { DatabaseState, ReplicaState, StateFactory } from './contracts.js';
-import { allHaveShape, allRunSameCode, codeVersionOf, commonVersion, reshapedMembers } from './deployed-code.js';
-import { decodeIdentified, IDENTIFIED_COMMAND, RAISE_VERSION, RESHAPE, USER_COMMAND } from './entries.js';
+import {
+  allHaveShape,
+  allRun,
+  allRunSameCode,
+  codeVersionOf,
+  commonVersion,
+  reshapedMembers,
+} from './deployed-code.js';
+import {
+  type CommandHeader,
+  decodeIdentified,
+  IDENTIFIED_COMMAND,
+  RAISE_VERSION,
+  RELEASE_PART,
+  RESHAPE,
+  USER_COMMAND,
+} from './entries.js';
 import { applyIdentified } from './identified-command.js';
 import { MemoryDatabase } from './memory-database.js';
+import { whyNewClusterWaits } from './new-cluster.js';
 import { type AppCode, MissingCommandError, refuseOlderCode, writeVersionFile } from './older-code.js';
 import { checkCode, type OpenedState, openDatabase } from './open-database.js';
+import { type Adoption, addPart, type Migration } from './release-entries.js';
 import { SaveSchedule } from './save-schedule.js';
 import { SnapshotFiles } from './snapshot-files.js';
 import { hasBug, markDoubtful } from './typed/command-result.js';
-import { DefinedState, type Reshape, UnsavableError } from './typed/defined-state.js';
+import { DefinedState, UnsavableError } from './typed/defined-state.js';
 import { decodeValue } from './typed/encoding.js';
+import type { Reshape } from './typed/legacy/known-fields.js';
 import { copyValue } from './values.js';
 
 const BY_KIND = new Map<number, TableCommand>(Object.values(tableCommands).map((command) => [command.kind, command]));
@@ -41,7 +59,7 @@ type Events = Record<keyof ClusterTables, []> & {
   compare: [index: number];
   /** The same for each further part of a typed state's digest. */
   'next-part': [];
-  /** A snapshot or a change of fields has replaced objects of the state. */
+  /** A snapshot or a release has replaced objects of the state. */
   replaced: [];
 };
 
@@ -72,6 +90,8 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   readonly typed: DefinedState | null;
   /** The last entry that changed the user's state or a member. */
   changedIndex = 0;
+  /** The last typed command that was no transaction, and so may have stored any value. uncheckedIndex <= changedIndex */
+  uncheckedIndex = 0;
   readonly #owner: Owner;
   readonly #markVersion: StateParts<State>['markVersion'];
   readonly #state: State;
@@ -137,8 +157,15 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     return this.#tables.appVersion;
   }
 
-  get app(): Readonly<Pick<CheckpointTables, 'requiredCode' | 'shapeVersion' | 'usedCommands' | 'ids' | 'chosenIds'>> {
+  get app(): Readonly<
+    Pick<CheckpointTables, 'requiredCode' | 'shapeVersion' | 'usedCommands' | 'ids' | 'chosenIds' | 'origin' | 'paths'>
+  > {
     return this.#tables;
+  }
+
+  /** Null unless this is a typed state that a new cluster must not use yet. */
+  get whyTooNew(): string | null {
+    return this.typed && whyNewClusterWaits(this.#tables, this.confState);
   }
 
   get comparison(): Comparison {
@@ -168,6 +195,7 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     try {
       if (kind === RAISE_VERSION) return this.#raiseVersion(Number(request.toString()));
       if (kind === RESHAPE) return this.#reshape(decodeValue(request), index);
+      if (kind === RELEASE_PART) return this.#addReleasePart(request, index);
       if (kind !== USER_COMMAND && kind !== IDENTIFIED_COMMAND) return this.#changeTable(kind, request, index, term);
       const result = kind === USER_COMMAND ? this.#applyCommand(index, request) : this.#applyIdentified(index, request);
       return local === undefined ? result : this.#forCaller(result);
@@ -230,9 +258,11 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     await this.#database.close();
   }
 
-  #applyCommand(index: number, data: Uint8Array): unknown {
+  #applyCommand(index: number, data: Uint8Array, header?: CommandHeader): unknown {
     this.changedIndex = index;
+    this.#tables.origin = null;
     try {
+      if (this.typed !== null) return this.#runTyped(this.typed, index, data, header);
       const result = this.#database.apply({ index, data, version: this.appVersion });
       if (result instanceof Promise) throw new TypeError('apply must be synchronous, but returned a promise');
       return result;
@@ -243,9 +273,16 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
     }
   }
 
+  #runTyped(typed: DefinedState, index: number, data: Uint8Array, header: CommandHeader | undefined): unknown {
+    const isTransaction = this.version >= TRANSACTIONS_SINCE;
+    if (!isTransaction) this.uncheckedIndex = index;
+    const time = isTransaction ? this.#tables.advanceTime(header?.time) : (header?.time ?? 0);
+    return typed.run(data, { index, version: this.appVersion, time, id: header?.id }, isTransaction);
+  }
+
   #applyIdentified(index: number, request: Buffer): unknown {
     const { header, data } = decodeIdentified(request);
-    return applyIdentified(this.#tables, header, index, () => this.#applyCommand(index, data));
+    return applyIdentified(this.#tables, header, index, () => this.#applyCommand(index, data, header));
   }
 
   /** The caller is answered after further commands, which may change the objects in its result. */
@@ -265,17 +302,58 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   }
 
   #raiseVersion(version: number): void {
+    if (this.#tables.paths !== null) return;
     // A member may have been added or downgraded since the leader proposed this.
     if (version > this.appVersion && version <= commonVersion(this.members.list())) this.#enterVersion(version);
   }
 
   #reshape(request: Reshape, index: number): void {
     const { version, shape } = request;
-    const { appVersion, shapeVersion } = this.#tables;
-    const members = reshapedMembers(this.members.list(), this.confState.voters);
-    if (version < appVersion || (version > appVersion && members.some((one) => codeVersionOf(one) < version))) return;
+    const { appVersion, shapeVersion, paths } = this.#tables;
+    if (paths !== null || version < appVersion || (version > appVersion && !this.#allHaveVersion(version))) return;
     if (version > appVersion) this.#enterVersion(version);
-    this.typed?.reshape(allHaveShape(members, shape) ? request : { ...request, removed: [] }, index, shapeVersion);
+    const mayRemove = allHaveShape(this.members.list(), shape);
+    this.typed?.reshape(mayRemove ? request : { ...request, removed: [] }, index, shapeVersion);
+    this.#released(index);
+  }
+
+  #addReleasePart(part: Buffer, index: number): void {
+    const request = addPart(this.#tables, part);
+    if (request === null) return;
+    const isApplied = request.kind === 'adoption' ? this.#adopt(request) : this.#migrate(request, index);
+    if (!isApplied) return;
+    this.#released(index);
+    if (this.#owner !== NO_OWNER) checkCode(this.#owner, this.#state, this.#tables);
+  }
+
+  #adopt(request: Adoption): boolean {
+    const { version, paths, initial } = request;
+    const tables = this.#tables;
+    // A command or a deploy may have begun since the leader proposed this.
+    const fits = initial === undefined ? allRun(this.members.list(), request) : tables.ids.isEmpty;
+    if (tables.paths !== null || version < tables.appVersion || !fits) return false;
+    this.typed?.adopt(paths, initial);
+    tables.paths = paths;
+    tables.firstVersion = version;
+    return true;
+  }
+
+  #migrate({ version, paths, time }: Migration, index: number): boolean {
+    const tables = this.#tables;
+    const from = tables.shapeVersion;
+    if (tables.paths === null || version <= tables.appVersion || !this.#allHaveVersion(version)) return false;
+    this.#enterVersion(version);
+    if (version <= from) return true;
+    this.typed?.migrate({ from, to: version }, { index, version, time: tables.advanceTime(time) });
+    tables.paths = paths;
+    return true;
+  }
+
+  #allHaveVersion(version: number): boolean {
+    return reshapedMembers(this.members.list(), this.confState.voters).every((one) => codeVersionOf(one) >= version);
+  }
+
+  #released(index: number): void {
     this.changedIndex = index;
     // Otherwise a later deploy would replay the entry with its own `migrate`.
     this.saves.hasten();

@@ -13,20 +13,25 @@ export function commonVersion(members: Members): number {
   return members.length === 0 ? 0 : Math.min(...members.map(({ protocol }) => protocol?.app?.version ?? 0));
 }
 
-/** The members that a `RESHAPE` entry waits for. A learner that has never run will begin with a copy of the state. */
+/** The members that a migration waits for. A learner that has never run will begin with a copy of the state. */
 export function reshapedMembers(members: Members, voters: readonly number[]): MemberRecord[] {
   return members.filter(({ id, protocol }) => protocol !== null || voters.includes(id));
 }
 
-/** The top-level fields in which correct members may differ: the log has not added them, or no member's code has them. */
-export function unsettledFields(members: Members): string[] {
-  const all = members.flatMap(({ protocol }) => protocol?.app?.fields ?? []);
-  const unused = all[0]?.dropped.filter((name) => all.every(({ dropped }) => dropped.includes(name))) ?? [];
-  return [...all.flatMap(({ unlogged }) => unlogged), ...unused];
+/** The top-level fields in which correct members may differ, until the cluster has recorded its paths. */
+export function unloggedFields(members: Members): string[] {
+  return members.flatMap(({ protocol }) => protocol?.app?.fields?.unlogged ?? []);
 }
 
 export function allHaveShape(members: Members, shape: string): boolean {
   return members.every(({ protocol }) => protocol === null || protocol.app?.shape === shape);
+}
+
+/** Whether every member that has started runs code with this version and these fields. */
+export function allRun(members: Members, { version, shape }: { version: number; shape: string }): boolean {
+  return (
+    allHaveShape(members, shape) && members.every((one) => one.protocol === null || codeVersionOf(one) === version)
+  );
 }
 
 /** As far as they show it: by their versions and fields. */

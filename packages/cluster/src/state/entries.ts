@@ -8,8 +8,10 @@ export const USER_COMMAND = 0;
 export const IDENTIFIED_COMMAND = 128;
 /** The new version of the app, in decimal. */
 export const RAISE_VERSION = 129;
-/** A `Reshape` of a typed state, as a structured clone. */
+/** A `Reshape` of a typed state, as a structured clone. It has no effect once the cluster has recorded its paths. */
 export const RESHAPE = 130;
+/** A part of a `ReleaseRequest`; since cluster version 6. */
+export const RELEASE_PART = 131;
 
 export const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
 export const MAX_NAME_CHARACTERS = 128;
@@ -26,6 +28,8 @@ export interface CommandHeader {
   readonly usedName?: string | undefined;
   /** The library has chosen the id. */
   readonly auto?: 1 | undefined;
+  /** When a typed command was proposed, in milliseconds since 1970. 0.2.0 neither sets nor reads it. */
+  readonly time?: number | undefined;
 }
 
 export function encodeEntry(kind: number, request: Uint8Array): Uint8Array {
@@ -35,8 +39,9 @@ export function encodeEntry(kind: number, request: Uint8Array): Uint8Array {
   return entry;
 }
 
+/** A typed command without a time gets the present one. */
 export function encodeIdentified(header: CommandHeader, command: Uint8Array): Uint8Array {
-  const json = JSON.stringify(header);
+  const json = JSON.stringify(header.name === undefined ? header : { ...header, time: header.time ?? Date.now() });
   const length = Buffer.byteLength(json);
   const entry = Buffer.allocUnsafe(LENGTH_BYTES + length + command.length + 1);
   entry.write(json, entry.writeUInt16LE(length));

@@ -26,14 +26,13 @@ export async function openDatabase<State extends ReplicaState>(
   await disk.makeFolder(directory);
   const state = await factory(directory);
   checkMethods(Object(state));
-  if (state instanceof DefinedState) state.followsLog = true;
   return { state, database: 'commit' in state ? state : await MemoryDatabase.open(state, directory, disk) };
 }
 
 /** Throws `invalid-argument` unless this code can take over the state. */
 export function checkCode(code: AppCode, state: ReplicaState, tables: CheckpointTables): void {
   refuseOlderCode(code, tables.requiredCode);
-  if (state instanceof DefinedState) state.checkUpgrade(tables.shapeVersion, code.version);
+  if (state instanceof DefinedState) state.checkUpgrade({ from: tables.shapeVersion, to: code.version }, tables.paths);
 }
 
 function checkMethods(state: Record<string, unknown>): void {

@@ -5,27 +5,60 @@ import { types } from 'node:util';
 
 /** This limit also ends a cycle. */
 const MAX_JSON_DEPTH = 8;
+/** While a typed command runs, the global function calls `copyValue`. */
+const clone = structuredClone;
 
-/** A deep copy. Unlike `structuredClone`, it keeps buffers, prototypes and the fields of errors, and it is cheap. */
-export function copyValue<Value>(value: Value, copies?: Map<object, object>): Value {
+/**
+ * A deep copy of any depth. Unlike `structuredClone`, it keeps buffers, prototypes and the fields of errors, and it is cheap.
+ * A built-in object that it cannot copy, such as a promise, stays the same. `sourceOf` names the object to copy for another.
+ */
+export function copyValue<Value>(value: Value, sourceOf?: (object: object) => object): Value {
   if (typeof value !== 'object' || value === null) return value;
-  return (copies?.get(value) ?? copyObject(value, copies ?? new Map())) as Value;
+  const copies = new Map<object, object>();
+  const copyOf = (part: unknown): unknown => {
+    if (typeof part !== 'object' || part === null) return part;
+    const source = sourceOf?.(part) ?? part;
+    let copy = copies.get(source);
+    if (copy === undefined) {
+      copy = shallowCopy(source);
+      copies.set(source, copy);
+    }
+    return copy;
+  };
+  const root = copyOf(value);
+  // The loop also visits the copies that it adds.
+  for (const [source, copy] of copies) if (copy !== source) copyParts(source, copy, copyOf);
+  return root as Value;
 }
 
-function copyObject(value: object, copies: Map<object, object>): object {
+/** A map or a set is empty. */
+function shallowCopy(value: object): object {
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return { ...value };
+  if (Array.isArray(value)) return value.slice();
   if (ArrayBuffer.isView(value)) return copyView(value);
-  const isPlain = Object.getPrototypeOf(value) === Object.prototype;
-  if (!isPlain && isOpaque(value)) return structuredClone(value);
-  const copy: object = isPlain ? { ...value } : shallowCopy(value);
-  copies.set(value, copy);
-  if (!isPlain && types.isMap(value))
-    for (const [key, item] of value)
-      (copy as Map<unknown, unknown>).set(copyValue(key, copies), copyValue(item, copies));
-  else if (!isPlain && types.isSet(value))
-    for (const item of value) (copy as Set<unknown>).add(copyValue(item, copies));
+  if (types.isMap(value)) return new Map();
+  if (types.isSet(value)) return new Set();
+  if (isOpaque(value)) return clone(value);
+  if (types.isNativeError(value)) return Object.setPrototypeOf(Object.assign(clone(value), value), prototype);
+  return Symbol.toStringTag in value ? value : Object.setPrototypeOf({ ...value }, prototype);
+}
+
+function copyParts(source: object, copy: object, copyOf: (part: unknown) => unknown): void {
+  if (Object.getPrototypeOf(copy) !== Object.prototype && !Array.isArray(copy)) {
+    if (ArrayBuffer.isView(copy) || isOpaque(copy)) return;
+    if (types.isMap(copy))
+      for (const [key, item] of source as Map<unknown, unknown>) copy.set(copyOf(key), copyOf(item));
+    if (types.isSet(copy)) for (const item of source as Set<unknown>) copy.add(copyOf(item));
+  }
   const fields = copy as Record<string, unknown>;
-  for (const key of Object.keys(fields)) fields[key] = copyValue(fields[key], copies);
-  return copy;
+  for (const key of Object.keys(fields)) fields[key] = copyOf(fields[key]);
+}
+
+/** Sets an own field, even one with the name `__proto__`. Returns false if the object is frozen. */
+export function setField(object: object, key: PropertyKey, value: unknown): boolean {
+  if (key !== '__proto__') return Reflect.set(object, key, value);
+  return Reflect.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
 }
 
 /** The copy has a buffer of its own size, so it keeps nothing else alive. */
@@ -33,15 +66,6 @@ export function copyView(view: ArrayBufferView): ArrayBufferView {
   const { buffer, byteOffset, byteLength } = view;
   if (Buffer.isBuffer(view)) return Buffer.from(buffer.slice(byteOffset, byteOffset + byteLength));
   return types.isTypedArray(view) ? view.slice() : new DataView(buffer.slice(byteOffset, byteOffset + byteLength));
-}
-
-/** A map or a set is empty. */
-function shallowCopy(value: object): object {
-  if (Array.isArray(value)) return value.slice();
-  if (types.isMap(value)) return new Map();
-  if (types.isSet(value)) return new Set();
-  const fields = types.isNativeError(value) ? Object.assign(structuredClone(value), value) : { ...value };
-  return Object.setPrototypeOf(fields, Object.getPrototypeOf(value));
 }
 
 /** Its content is not in its fields. */

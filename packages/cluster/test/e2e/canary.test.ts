@@ -67,7 +67,6 @@ it("the reference's rename keeps every command of its rollout, and raises no ala
   for (const machine of [a, b, c]) {
     expect(await namesAt(machine, 'members')).toEqual(joined);
     expect(machine.log.join()).not.toContain('differs');
-    expect(machine.log).toContain('state.members was added, since initial has it');
   }
 });
 
@@ -119,19 +118,27 @@ it('a field that the former code creates by itself raises no alarm when initial 
   };
   const { a, b, close } = await startLobby(release('players', join));
   await close();
-  const listed = defineState({ initial: { players: new Set(), hosts: new Set() } as Lobby, commands: { join } });
+  const listed = defineState({
+    initial: { players: new Set(), hosts: new Set() } as Lobby,
+    commands: { join },
+    migrate: (state) => (state['hosts'] ??= new Set()),
+  });
   const canary = await deploy(a, listed, { version: 2 });
   await canary.propose('join', 'host', PATIENT);
   await canary.ready(FOR_ROLLOUT);
   expect([a, b].map(({ log }) => log.join().includes('differs'))).toEqual([false, false]);
 });
 
-it('a field that stored records lack is named on every member, and holds no rollout', SLOW, async () => {
-  const [a, b, c] = await machines(3);
-  const rooms = (lobby: object) => defineState({ initial: { rooms: [lobby] }, commands: { nothing() {} } });
-  await Promise.all([a, b, c].map(async (machine) => (await deploy(machine, rooms({ seats: 2 }))).ready(PATIENT)));
-  const canary = await deploy(a, rooms({ seats: 2, pinned: true }));
-  await canary.ready(FOR_ROLLOUT);
-  const texts = [a.log, canary.status().warnings, replicaOf(b).status().warnings, (await canary.explain()).plan];
-  for (const text of texts) expect(text?.join()).toContain('lacks state.rooms[*].pinned');
+it('queries on a canary see its new top-level field, and it can be rolled back', SLOW, async () => {
+  const { a, b, close } = await startLobby();
+  const joined = await close();
+  const next = defineState({
+    initial: { players: new Set(), hosts: new Set(['first']) } as Lobby,
+    commands: first.commands,
+    migrate: (state) => (state['hosts'] ??= new Set()),
+  });
+  await (await deploy(a, next, { version: 2 })).ready(FOR_ROLLOUT);
+  expect([await namesAt(a, 'hosts'), await namesAt(b, 'hosts')]).toEqual([['first'], []]);
+  await deploy(a, first, { version: 1 });
+  expect(await replicaOf(a).read((state) => state, PATIENT)).toEqual({ players: new Set(joined) });
 });

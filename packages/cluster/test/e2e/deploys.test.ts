@@ -34,6 +34,22 @@ it('a state and its backup are migrated once, and a new cluster is not', async (
   }
 });
 
+it('a backup from before cluster version 6 gets the later fields, and one from after it needs their migration', async () => {
+  const [a] = await machines(1);
+  const restoreFrom = join(a.directory, '..', 'backup');
+  const withFee = defineState({ initial: { revenue: 1, fee: 2 }, commands: { sell } });
+  await (await deploy(a, first, { maxClusterVersion: 5 })).backup(restoreFrom, PATIENT);
+  await a.wipe();
+  expect(await (await deploy(a, withFee, { restoreFrom })).read((state) => state, PATIENT)).toEqual({
+    revenue: 1,
+    fee: 2,
+  });
+  await a.wipe();
+  await (await deploy(a, first)).backup(restoreFrom, PATIENT);
+  await a.wipe();
+  await expect(deploy(a, withFee, { restoreFrom }).then(({ ended }) => ended)).rejects.toThrow('state.fee ??=');
+});
+
 it('a command can be rolled back until it is used, and retired with a higher version', async () => {
   const [a] = await machines(1);
   for (const state of [second, first]) await (await deploy(a, state as typeof first)).propose('sell');
@@ -63,6 +79,9 @@ class Show {
   }
 }
 
+/** Only before cluster version 6 can a command store a value that is not plain data. */
+const HELD = { maxClusterVersion: 5 };
+
 const careless = defineState({
   initial: { value: null as unknown },
   commands: {
@@ -75,12 +94,12 @@ const careless = defineState({
 
 it('an instance holds the rollout, even if the leader has lost it', { tags: ['slow'] }, async () => {
   const [a, b] = await machines(2);
-  const [kept] = await Promise.all([deploy(a, careless), deploy(b, careless)]);
+  const [kept] = await Promise.all([deploy(a, careless, HELD), deploy(b, careless, HELD)]);
   await kept.propose('store', 'instance', PATIENT);
   await b.replica.read(() => 0, PATIENT);
   const text = 'state.value is an instance of Show';
   await expect.poll(() => a.log.join(), PATIENCE).toContain(text);
-  const restarted = await deploy(b, careless);
+  const restarted = await deploy(b, careless, HELD);
   await restarted.ready(PATIENT);
   await expect.poll(() => restarted.status().warnings?.join(), PATIENCE).toContain(text);
   expect((await restarted.explain(PATIENT)).plan.join()).toContain(text);
@@ -92,8 +111,8 @@ it('an instance holds the rollout, even if the leader has lost it', { tags: ['sl
 it('a value that cannot be saved stops no member, and a bug is logged', async () => {
   const [a] = await machines(1);
   const file = join(a.directory, '..', 'backup');
-  await (await deploy(a, careless)).propose('store', 'function');
-  const replica = await deploy(a, careless);
+  await (await deploy(a, careless, HELD)).propose('store', 'function');
+  const replica = await deploy(a, careless, { clusterVersionDelayMs: 0 });
   await expect(replica.backup(file, PATIENT)).rejects.toThrow('cannot be saved');
   await expect
     .poll(() => replica.status().warnings?.join(), PATIENCE)

@@ -86,13 +86,14 @@ it('a leader that differs from the majority hands over and serves nothing, until
   await expect.poll(() => other.status().difference, PATIENCE).toBeNull();
 });
 
-it('random numbers are reported, and without a majority all members serve', async () => {
+it('random numbers are reported, and without a majority all members serve, but hold a rollout', async () => {
   const [a, b, c] = await machines(3);
   const all = await startBanks([a, b, c]);
   await all[0].propose('gamble');
   await expect.poll(() => a.log.join(), PATIENCE).toContain('No majority agrees');
   expect(all[0].status().difference).toMatchObject({ outvoted: [], isCertain: true });
   expect(new Set(await Promise.all(all.map(balanceAt))).size).toBe(3);
+  await expect(all[0].ready({ forRollout: true, timeoutMs: 2000 })).rejects.toThrow('No majority agrees');
 });
 
 it('an equal state that is serialized differently is not acted upon', { tags: ['slow'] }, async () => {

@@ -39,8 +39,28 @@ it.each<[string, unknown]>([
   ['an instance of Object', Object.create({ inherited: 1 })],
   ['an object with the key Symbol(id)', { [Symbol('id')]: 1 }],
   ['a function', () => 0],
+  ['an instance of TypeError with the field cause', new TypeError('fetch failed', { cause: 1 })],
+  ['an instance of AggregateError with the field errors', new AggregateError([1])],
 ])('an input with %s is refused with its path', (what, value) => {
   expect(() => run('echo', { list: [value] })).toThrow(`input.list[0] is ${what}, which`);
+});
+
+it.skipIf(!('Float16Array' in globalThis)).for(['new Float16Array(1)', '/(?i:a)b/', '/(?<n>a)|(?<n>b)/'])(
+  'an input with %s is refused, since Node 22 does not read it',
+  (source) => {
+    expect(() => run('echo', runInNewContext(source))).toThrow('cannot be saved or sent');
+  },
+);
+
+it('a regular expression that only looks like newer syntax is accepted', () => {
+  const pattern = /\(?i:[(?i:](?:a)(?<n>b)(?<=b)(?<=b)/;
+  expect(run('echo', pattern)).toEqual(pattern);
+});
+
+it('an input may have 500 levels', () => {
+  const nested = (levels: number) => JSON.parse(`${'['.repeat(levels)}${']'.repeat(levels)}`);
+  expect(run('echo', nested(500))).toHaveLength(1);
+  expect(() => run('echo', nested(501))).toThrow('input: must be plain data: it has more than 500 levels');
 });
 
 it('an input whose fields all arrive is accepted, whatever its class', () => {

@@ -12,7 +12,7 @@ const STORED = {
 };
 
 const tryStep = (migrate: Step) =>
-  tryMigration({ copy: () => structuredClone(STORED), migrate, initial: { lowest: Number.NaN } }, []);
+  tryMigration({ copy: () => structuredClone(STORED), migrate, initial: { lowest: Number.NaN } });
 
 it.each<[string, Step]>([
   ['state.settings.hours', ({ settings }) => (settings.hours = settings.day * 24)],

@@ -10,6 +10,7 @@ const TESTS = [
   'packages/rpc-server/test',
   'packages/transport-ws/test/snapshot',
   'packages/cluster/test/clone-format',
+  'packages/cluster/test/typed/',
   'packages/cluster/test/e2e/deploys',
   'apps/server/test/ways/http',
 ];

@@ -2,6 +2,7 @@
 import type { Mutant } from './mutant.js';
 
 const REPLICA = 'packages/cluster/src/replica';
+const TYPED = 'packages/cluster/src/state/typed';
 
 const REPLICAS: readonly Omit<Mutant, 'runs'>[] = [
   {
@@ -35,11 +36,24 @@ const REPLICAS: readonly Omit<Mutant, 'runs'>[] = [
 
 const RELEASES: readonly Omit<Mutant, 'runs'>[] = [
   {
-    name: 'nested-field-not-added',
-    mistake: 'a release adds only its top-level fields',
-    edits: [
-      { file: 'packages/cluster/src/state/typed/known-fields.ts', find: 'awaited.push(path);', replace: 'continue;' },
-    ],
+    name: 'throw-not-undone',
+    mistake: 'a command that throws keeps its changes',
+    edits: [{ file: `${TYPED}/transaction/transact.ts`, find: 'transaction.rollBack()', replace: 'false' }],
+  },
+  {
+    name: 'undo-loses-order',
+    mistake: 'the undo of a deletion adds the key at the end',
+    edits: [{ file: `${TYPED}/transaction/key-order.ts`, find: 'moveToEnd(collection, key);', replace: 'void key;' }],
+  },
+  {
+    name: 'clock-of-the-member',
+    mistake: "a command reads its member's clock",
+    edits: [{ file: `${TYPED}/entry-context.ts`, find: 'now() : active.context.time', replace: 'now() : now()' }],
+  },
+  {
+    name: 'new-path-accepted',
+    mistake: 'a release starts although its migration does not create a new path',
+    edits: [{ file: `${TYPED}/defined-state.ts`, find: 'if (missing.length > 0) throw', replace: 'if (false) throw' }],
   },
   {
     name: 'canary-not-compared',

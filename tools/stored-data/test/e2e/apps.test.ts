@@ -110,6 +110,9 @@ describe.skipIf(await lacksAddresses(PEER_PORT))('an app', () => {
         await expect.poll(() => voter.read(structuredClone)).toEqual(typedState(notes, 1, laterFields));
       await expectNewestVersion(voters);
       expect(await voters[0]?.propose('add', typedNote('new'))).toBe(notes.length + 1);
+      // The stored entry of this command has kept its change, and a new one is undone.
+      await expect(voters[0]?.propose('refuse')).rejects.toMatchObject({ code: 'refused' });
+      expect(await voters[0]?.read(({ refusals }) => refusals)).toBe(1);
     });
 
     it.for(archives)('opens the replicas of $commit with one member missing, and knows their ids', async (archive) => {

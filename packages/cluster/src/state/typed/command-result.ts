@@ -1,6 +1,6 @@
 /** How the result of a typed command carries a throw to its caller, and to whoever repeats its id. */
 
-import { types } from 'node:util';
+import { inspect, types } from 'node:util';
 import { ClusterError } from '../../runtime/errors.js';
 
 const THROWN = 'understudy.thrown';
@@ -23,7 +23,7 @@ export function wrapReturned(result: unknown): unknown {
 
 /** Keeps the name, the message, and fields with primitive values, such as a `code`. */
 export function wrapThrown(error: unknown): unknown {
-  if (!isError(error)) return { [THROWN]: { message: String(error) } };
+  if (!isError(error)) return { [THROWN]: { message: textOf(error) } };
   const fields = Object.entries({ ...error, name: error.name }).filter(([, value]) => Object(value) !== value);
   return { [THROWN]: { ...Object.fromEntries(fields), message: error.message } };
 }
@@ -46,6 +46,15 @@ export function hasBug(result: unknown): result is object {
 /** The caller then gets the outcome `unknown`. */
 export function markDoubtful(result: object): void {
   Reflect.set(result, DOUBTFUL, true);
+}
+
+/** An object without a prototype has no text of its own. */
+function textOf(value: unknown): string {
+  try {
+    return String(value);
+  } catch {
+    return inspect(value);
+  }
 }
 
 function errorOf(thrown: Thrown): Error {

@@ -17,15 +17,15 @@ export interface StateDefinition<Data, Functions extends Commands<Data>> {
 }
 
 /**
- * `initial` is an object of plain data: objects, arrays, maps, sets, dates, bytes and primitives. A field that a later
- * release adds to it, or to an object in it, is added to the existing state too. Throws `invalid-argument`.
+ * `initial` is an object of plain data: objects, arrays, maps, sets, dates, bytes and primitives. A new cluster begins with
+ * that of its first leader. If a later release adds a field to it, `migrate` must create that. Throws `invalid-argument`.
  */
 export function defineState<Data extends object, Functions extends Commands<Data>>(definition: {
   readonly initial: Data;
   readonly commands: Functions & Commands<Data>;
   /**
    * Changes the shape of an existing state in place, at the entry that raises the option `version`. It is called once for
-   * each number up to the new version, in order, and never for a new cluster. It must be synchronous and deterministic.
+   * each number up to the new version, in order, and never for a new cluster. It follows the rules of a command.
    */
   readonly migrate?: ((state: Data, version: number) => void) | undefined;
 }): StateDefinition<Data, Functions> {

@@ -1,46 +1,44 @@
-/** The state that a definition creates. A save is a structured clone. */
+/** The state that a definition creates. Only commands and migrations change its data. */
 
-import { types } from 'node:util';
-import { deserialize } from 'node:v8';
-import { ClusterError, invalidArgument } from '../../runtime/errors.js';
-import { encodeClone } from '../clone-format.js';
+import { ClusterError } from '../../runtime/errors.js';
 import type { LoggedCommand, MemoryState } from '../contracts.js';
 import { MissingCommandError } from '../older-code.js';
+import { copyValue } from '../values.js';
 import { wrapReturned, wrapThrown } from './command-result.js';
 import { PartialDigest, wholeDigest } from './digest.js';
-import { decodeCommand, inOwnRealm } from './encoding.js';
+import { decodeCommand } from './encoding.js';
+import { type CommandContext, contextOf, type Entry } from './entry-context.js';
 import type { Initial } from './initial.js';
-import { type AddedField, KnownFields, type RemovedField } from './known-fields.js';
-import { describePaths, isRecord, type Path } from './shape.js';
+import { KnownFields, type Reshape } from './legacy/known-fields.js';
+import { type Migrate, newPathsError, refusePromise, runSteps, transactSteps, type Upgrade } from './migration.js';
+import { type Fields, missingPaths, newPaths, type PathTree, pathsOf } from './paths.js';
+import { decodeSave, encodeSave } from './save-format.js';
+import { KeyOrder } from './transaction/key-order.js';
+import { type Outcome, transact, type Work } from './transaction/transact.js';
 import { tryMigration } from './trial.js';
 import { forgetOversized } from './walk.js';
 
 /**
- * Each function changes `state` in place, and must be synchronous and deterministic. A throw rejects the call, but undoes
- * nothing: check first, and then change.
+ * Each function changes `state` in place, and must be synchronous and deterministic. It takes effect whole or not at all: a
+ * throw undoes its changes, and rejects the call.
  */
-export type Commands<Data> = Record<
-  string,
-  (state: Data, input: never, entry: { readonly index: number; readonly version: number }) => unknown
->;
+export type Commands<Data> = Record<string, (state: Data, input: never, context: CommandContext) => unknown>;
 
 interface Code<Data> {
   readonly initial: Initial;
   readonly commands: Commands<Data>;
-  readonly migrate: ((state: Data, version: number) => unknown) | undefined;
+  readonly migrate: Migrate<Data> | undefined;
 }
 
-/** The request of a `RESHAPE` entry. */
-export interface Reshape {
-  /** The proposer's applied index. */
-  readonly after: number;
-  /** The hash of the proposer's fields. */
-  readonly shape: string;
-  /** The version that is in force from this entry on. */
-  readonly version: number;
-  readonly added: readonly AddedField[];
-  readonly removed: readonly RemovedField[];
+export interface Throw {
+  readonly command: string;
+  readonly error: unknown;
+  /** The command had changed the state. */
+  readonly wasUndone: boolean;
 }
+
+/** Outside a replica, the entry with index n has the time n seconds after this. */
+const TEST_EPOCH_MS = Date.UTC(2030, 0);
 
 /** The state is intact, but has a value that cannot be cloned. */
 export class UnsavableError extends ClusterError {
@@ -50,165 +48,167 @@ export class UnsavableError extends ClusterError {
 }
 
 export class DefinedState<Data extends object = object> implements MemoryState {
-  data: Data;
-  fields: KnownFields;
-  /** Set by a replica, whose entries then decide the fields. */
-  followsLog = false;
-  onThrow: ((error: unknown, command: string) => void) | null = null;
-  /** The new fields of this code that stored records seem to lack, after the migration if one is due. */
-  lacking: readonly Path[] = [];
+  /** Null once the cluster has recorded its paths. Until then, the fields follow the rules of 0.2.0. */
+  legacyFields: KnownFields | null;
+  onThrow: ((thrown: Throw) => void) | null = null;
   readonly #code: Code<Data>;
-  /** Null unless a migration is due. */
-  #trial: { readonly version: number; readonly usedFields: ReadonlySet<string> } | null = null;
+  #data: Data;
+  /** The initial values of the top-level fields that a due migration will create; null if there are none. */
+  #preview: Fields | null = null;
 
   constructor(code: Code<Data>) {
     this.#code = code;
-    this.data = code.initial.create();
-    this.fields = new KnownFields(code.initial, this.data);
+    this.#data = code.initial.create();
+    this.legacyFields = new KnownFields(code.initial.shape, this.#data);
   }
 
+  /** What queries see. Those of a canary expect its new fields before the migration has created them. */
+  get data(): Data {
+    return this.#preview === null ? this.#data : { ...this.#preview, ...this.#data };
+  }
+
+  /** Equal for code with the same fields in `initial`. */
   get shape(): string {
-    return this.#code.initial.hash;
+    return this.#code.initial.shape.hash;
+  }
+
+  /** The paths of this code's `initial`. */
+  get paths(): PathTree {
+    return pathsOf(this.#code.initial.value);
   }
 
   get hasMigrate(): boolean {
     return this.#code.migrate !== undefined;
   }
 
-  /** See `KnownFields.unlogged`. */
-  get unloggedFields(): string[] {
-    return this.fields.unlogged(this.#trial?.usedFields ?? new Set());
-  }
-
-  /** If an app has `migrate`, its release may only have forgotten to raise the version, and will need the old fields. */
-  removals(isRaise: boolean): RemovedField[] {
-    return this.fields.removals(isRaise ? 'all' : this.hasMigrate ? 'recent' : 'unused');
-  }
-
+  /** For tests of the state. A replica calls `run`. */
   apply({ index, data, version = 0 }: LoggedCommand): unknown {
-    const [name, input] = decodeCommand(data);
+    return this.run(data, { index, version, time: TEST_EPOCH_MS + 1000 * index }, true);
+  }
+
+  /** Before cluster version 6, a command is no transaction: it runs as in 0.2.0, on the data itself and this machine's clock. */
+  run(bytes: Uint8Array, entry: Entry, isTransaction: boolean): unknown {
+    const [name, input] = decodeCommand(bytes);
     const { commands } = this.#code;
     // The other members have applied it, so this one must not go on without it.
     if (!Object.hasOwn(commands, name)) throw new MissingCommandError(name);
-    try {
-      return wrapReturned(refusePromise(commands[name]?.(this.data, input, { index, version }), name));
-    } catch (error) {
-      this.onThrow?.(error, name);
-      return wrapThrown(error);
-    }
+    // The first attempt may have changed its input.
+    let attempts = 0;
+    const work: Work<Data> = (state, context) =>
+      refusePromise(commands[name]?.(state, attempts++ === 0 ? input : decodeCommand(bytes)[1], context), name);
+    const outcome = isTransaction ? transact(this.#data, entry, work) : runDirectly(this.#data, entry, work);
+    if (outcome.ok) return wrapReturned(outcome.result);
+    this.onThrow?.({ command: name, error: outcome.error, wasUndone: outcome.wasUndone });
+    return wrapThrown(outcome.error);
   }
 
-  /** `from` is the version whose shape the data has. `migrate` sees nested objects as that version left them. */
-  reshape({ after, version, added, removed }: Reshape, index: number, from: number): void {
-    this.fields.add(
-      added.filter(([path]) => path.length === 1),
-      index,
-      after,
-    );
-    this.#migrate(this.data, from, version);
-    this.fields.add(
-      added.filter(([path]) => path.length > 1),
-      index,
-      after,
-    );
-    if (version > from) {
-      this.fields.remove(removed);
-      this.fields.onNewVersion(index);
-    } else this.fields.withdraw(removed);
-    this.fields.compareWithCode();
-    if (version >= (this.#trial?.version ?? 0)) this.#trial = null;
-    this.#checkRecords();
+  /** Applies a `RESHAPE` entry. `from` is the version whose shape the data has. */
+  reshape(request: Reshape, index: number, from: number): void {
+    const { migrate } = this.#code;
+    this.legacyFields?.reshape(request, index, from, () => {
+      if (migrate !== undefined) runSteps(migrate, this.#data, { from, to: request.version });
+    });
+    KeyOrder.forgetAll();
   }
 
-  /** Throws `invalid-argument` unless code of version `to` can take over this data of version `from`. */
-  checkUpgrade(from: number, to: number): void {
-    this.#trial = null;
-    if (this.hasMigrate && from < to) this.#tryMigration(from, to);
-    else if (this.fields.oversized.length === 0) this.#checkRecords();
-    else {
-      const remedy = from < to ? 'Set' : 'Raise the option version, and set';
-      throw invalidArgument(
-        'initial',
-        `the existing state lacks ${describePaths(this.fields.oversized)}, which cannot be added automatically, since the new fields have over 1 MiB. ${remedy} what is needed in migrate(state, version)`,
-      );
+  /** Ends the rules of 0.2.0 for fields. `initial` is that of a new cluster's first leader. */
+  adopt(recorded: PathTree, initial: Data | undefined): void {
+    this.legacyFields?.removeUnlogged(new Map(recorded));
+    this.legacyFields = null;
+    this.#data = initial ?? this.#data;
+  }
+
+  /** Throws `invalid-argument`. */
+  migrate(upgrade: Upgrade, entry: Entry): void {
+    const { migrate } = this.#code;
+    if (migrate !== undefined) transactSteps(migrate, this.#data, upgrade, entry);
+  }
+
+  /** Throws `invalid-argument` unless this code can take over the data, whose version has the `recorded` paths. */
+  checkUpgrade(upgrade: Upgrade, recorded: PathTree | null): void {
+    const { initial } = this.#code;
+    const migrate = upgrade.from < upgrade.to ? this.#code.migrate : undefined;
+    this.#preview = null;
+    if (recorded === null) {
+      this.#checkLegacyUpgrade(upgrade, migrate);
+      return;
     }
+    const added = newPaths(initial.value, recorded);
+    if (migrate === undefined) {
+      if (added.length > 0) throw newPathsError(added, upgrade);
+      return;
+    }
+    const missing = missingPaths(initial.value, recorded, this.#tryMigration(migrate, upgrade, recorded));
+    if (missing.length > 0) throw newPathsError(missing, upgrade);
+    const topLevel = added.flatMap((path) => (path.length === 1 ? path : []));
+    if (topLevel.length > 0)
+      this.#preview = copyValue(Object.fromEntries(topLevel.map((key) => [key, initial.value[key]])));
   }
 
   serialize(): Uint8Array {
-    const { texts, details } = this.fields.save();
     // A save visits all data anyway, so it is the time to look at large collections again.
     forgetOversized();
-    if (this.lacking.length > 0) this.#checkRecords();
     try {
-      return encodeClone([texts, this.data, details]);
+      return encodeSave({ data: this.#data, fields: this.legacyFields?.save() ?? null });
     } catch (cause) {
       throw new UnsavableError(cause);
     }
   }
 
   restore(bytes: Uint8Array): void {
-    // Bytes in the data are views of the input, so that is copied.
-    const [texts, data, details] = inOwnRealm(deserialize(Buffer.from(bytes)));
-    this.data = data;
-    this.fields = new KnownFields(this.#code.initial, data, { texts, details });
-    if (!this.followsLog) this.fields.settleAlone();
+    const { data, fields } = decodeSave<Data>(bytes);
+    this.#data = data;
+    this.#preview = null;
+    this.legacyFields = fields && new KnownFields(this.#code.initial.shape, data, fields);
   }
 
   digest(): string {
-    return wholeDigest(this.data);
+    return wholeDigest(this.#data);
   }
 
   /** The digest is comparable with that of any member that leaves out the same top-level fields, whatever its code is. */
   beginDigest(leftOut: readonly string[]): PartialDigest {
-    return new PartialDigest(this.#without(leftOut), JSON.stringify(leftOut));
+    const rest = leftOut.length === 0 ? this.#data : { ...this.#data };
+    for (const field of leftOut) Reflect.deleteProperty(rest, field);
+    return new PartialDigest(rest, JSON.stringify(leftOut));
   }
 
-  #without(fields: readonly string[]): Data {
-    const rest = fields.length === 0 ? this.data : { ...this.data };
-    for (const field of fields) Reflect.deleteProperty(rest, field);
-    return rest;
-  }
-
-  #tryMigration(from: number, to: number): void {
-    const migration = {
-      copy: (): Data => inOwnRealm(deserialize(encodeClone(this.data))),
-      migrate: (data: Data) => this.#migrate(data, from, to),
-      initial: this.#code.initial.create(),
-    };
-    const { result, usedFields } = tryMigration(migration, this.fields.provisional);
-    this.#trial = { version: to, usedFields };
-    this.lacking = this.fields.lackingIn(result);
-  }
-
-  /** While a migration is due, the result of its trial counts instead. */
-  #checkRecords(): void {
-    if (this.#trial === null) this.lacking = this.fields.lackingIn(this.data);
-  }
-
-  #migrate(data: Data, from: number, to: number): void {
-    const { migrate } = this.#code;
-    if (migrate === undefined) return;
-    for (let version = from + 1; version <= to; version++) {
-      try {
-        if (isCopyOf(data, refusePromise(migrate(data, version), 'migrate')))
-          throw new TypeError('migrate must change the state in place, but returned a new one');
-      } catch (cause) {
-        const text = `migrate: it has thrown for version ${version}, and nothing of it was saved: ${String(cause)}. Start code with a corrected migrate`;
-        throw new ClusterError('invalid-argument', text, { cause });
-      }
+  /** Returns the migrated copy. */
+  #tryMigration(migrate: Migrate<Data>, upgrade: Upgrade, recorded: PathTree): Data {
+    const { value: initial } = this.#code.initial;
+    const entry = { index: 0, version: upgrade.to, time: Date.now() };
+    let copy = this.#data;
+    try {
+      return tryMigration({
+        copy: () => (copy = copyValue(this.#data)),
+        migrate: (data) => transactSteps(migrate, data, upgrade, entry),
+        initial,
+      });
+    } catch (failure) {
+      // A step may have counted on the initial value of a new field.
+      const missing = missingPaths(initial, recorded, copy);
+      throw missing.length > 0 ? newPathsError(missing, upgrade, failure as Error) : failure;
     }
   }
+
+  #checkLegacyUpgrade(upgrade: Upgrade, migrate: Migrate<Data> | undefined): void {
+    const fields = this.legacyFields as KnownFields;
+    if (migrate === undefined) {
+      fields.expectMigration(null);
+      if (fields.oversized.length > 0) throw newPathsError(fields.oversized, upgrade);
+      return;
+    }
+    const steps = (data: Data): void => runSteps(migrate, data, upgrade);
+    const unset = fields.expectMigration(steps as (data: object) => void);
+    const copy = (): Data => Object.assign(copyValue(this.#data), unset);
+    tryMigration({ copy, migrate: steps, initial: this.#code.initial.value });
+  }
 }
 
-/** An arrow function may also return a part of the state by accident, as that of an assignment. */
-function isCopyOf(data: object, result: unknown): boolean {
-  if (result === data || !isRecord(result) || Object.values(data).includes(result)) return false;
-  const names = Object.keys(result);
-  return names.length > 0 && names.every((name) => Object.hasOwn(data, name));
-}
-
-function refusePromise(result: unknown, name: string): unknown {
-  if (typeof result !== 'object' || !types.isPromise(result)) return result;
-  result.catch(() => undefined);
-  throw new TypeError(`${name} must be synchronous, but returned a promise`);
+function runDirectly<Data>(data: Data, entry: Entry, work: Work<Data>): Outcome {
+  try {
+    return { ok: true, result: work(data, contextOf(entry)) };
+  } catch (error) {
+    return { ok: false, error, wasUndone: false };
+  }
 }

@@ -35,6 +35,11 @@ export class PartialDigest {
     this.#scope = scope;
   }
 
+  /** The paths of the objects that have too many fields to be covered. */
+  get skipped(): readonly string[] {
+    return this.#walk.skipped;
+  }
+
   /** Returns the hash after the last part, and null before. */
   addPart(): string | null {
     return this.#walk.advance(VALUES_PER_PART) ? hashOf(this.#walk.result as string) : null;

@@ -2,6 +2,7 @@
 
 import { DefaultDeserializer } from 'node:v8';
 import { invalidArgument } from '../../runtime/errors.js';
+import { hasDepthWithin, MAX_DEPTH } from '../clone-depth.js';
 import { encodeClone } from '../clone-format.js';
 import { copyView, fitsJson } from '../values.js';
 import { findFlaw, type Loss } from './plain-data.js';
@@ -26,8 +27,8 @@ export function encodeValue(name: string, value: unknown, refused: readonly Loss
   let problem: string;
   try {
     const flaw = findFlaw(value, name, refused);
-    if (flaw === null) return encodeClone(whole);
-    problem = flaw.text;
+    if (flaw === null && hasDepthWithin(value, MAX_DEPTH)) return encodeClone(whole);
+    problem = flaw?.text ?? `it has more than ${MAX_DEPTH} levels of objects`;
   } catch (error) {
     problem = (error as Error).message;
   }

@@ -17,8 +17,11 @@ const LOSSES = {
 export type Loss = keyof typeof LOSSES;
 export const ALL_LOSSES = Object.keys(LOSSES) as readonly Loss[];
 
+/** Node 22 does not read a `Float16Array`. */
 const CLONED_CLASS =
-  /^(Object|Map|Set|Date|RegExp|Number|String|Boolean|BigInt|ArrayBuffer|DataView|\w*Array|\w*Error)$/;
+  /^(Object|Map|Set|Date|RegExp|Number|String|Boolean|BigInt|ArrayBuffer|DataView|(?!Float16)\w*Array|\w*Error)$/;
+/** An error has these fields although `Object.keys` does not list them. No clone of them is the same on every Node. */
+const HIDDEN_ERROR_FIELDS = ['cause', 'errors', 'suppressed'];
 
 export interface Flaw {
   readonly loss: Loss;
@@ -26,11 +29,21 @@ export interface Flaw {
   readonly text: string;
 }
 
-type Finding = readonly [Loss, what: string];
+export interface Finding {
+  readonly loss: Loss;
+  /** What the value is, such as `a function`. */
+  readonly what: string;
+}
+
+export const GETTER: Finding = { loss: 'getter', what: 'a getter' };
 
 /** An app that calls no method may never notice a lost prototype. */
-export function isHarmful({ loss }: Flaw): boolean {
+export function isHarmful({ loss }: Pick<Finding, 'loss'>): boolean {
   return loss !== 'prototype';
+}
+
+export function sentenceOf(path: string, { loss, what }: Finding): string {
+  return `${path} is ${what}, which ${LOSSES[loss]}`;
 }
 
 export function findFlaw(value: unknown, name: string, losses = ALL_LOSSES): Flaw | null {
@@ -47,44 +60,65 @@ export class FlawSearch {
   constructor(root: unknown, name: string, losses = ALL_LOSSES) {
     const note = (finding: Finding | null): void => {
       if (finding === null) return;
-      const [loss, what] = finding;
+      const { loss } = finding;
       const isWorse = this.flaw === null || ALL_LOSSES.indexOf(loss) < ALL_LOSSES.indexOf(this.flaw.loss);
-      if (isWorse && losses.includes(loss))
-        this.flaw = { loss, text: `${this.walk.path} is ${what}, which ${LOSSES[loss]}` };
+      if (isWorse && losses.includes(loss)) this.flaw = { loss, text: sentenceOf(this.walk.path, finding) };
     };
     this.walk = new Walk(root, name, {
       begin(value, parent, key) {
         note(examine(value));
-        if (typeof key === 'string' && Object.getOwnPropertyDescriptor(parent, key)?.get) note(['getter', 'a getter']);
+        if (typeof key === 'string' && Object.getOwnPropertyDescriptor(parent, key)?.get) note(GETTER);
         return '';
       },
     });
   }
 }
 
-function examine(value: unknown): Finding | null {
-  if (typeof value === 'function' || typeof value === 'symbol') return ['everything', `a ${typeof value}`];
+/** Looks at the value itself, and not at its parts. */
+export function examine(value: unknown): Finding | null {
+  if (typeof value === 'function' || typeof value === 'symbol')
+    return { loss: 'everything', what: `a ${typeof value}` };
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return null;
-  if (types.isProxy(value)) return ['everything', 'a proxy'];
+  if (types.isProxy(value)) return { loss: 'everything', what: 'a proxy' };
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === Array.prototype) return null;
   if (prototype === Object.prototype) return symbolKeyIn(value);
-  if (prototype === null) return ['prototype', 'an object without a prototype'];
+  if (prototype === null) return symbolKeyIn(value) ?? { loss: 'prototype', what: 'an object without a prototype' };
   const finding = examineClass(prototype);
-  if (finding?.[0] === 'everything' || finding?.[0] === 'content') return finding;
+  if (finding?.loss === 'everything' || finding?.loss === 'content') return finding;
   if (Array.isArray(value) || ArrayBuffer.isView(value) || types.isStringObject(value)) return finding;
-  const [field] = Object.keys(value);
+  if (types.isRegExp(value) && hasNewSyntax(value))
+    return { loss: 'everything', what: 'a regular expression that Node 22 does not read' };
+  const field = Object.keys(value)[0] ?? hiddenFieldOf(value);
   if (types.isMap(value) || types.isSet(value) || isScalar(value))
-    return field === undefined ? finding : ['content', `${instanceOf(prototype)} with the field ${field}`];
+    return field === undefined
+      ? finding
+      : { loss: 'content', what: `${instanceOf(prototype)} with the field ${field}` };
   // Methods without any field work on data that is kept elsewhere.
-  return finding?.[0] === 'methods' && field === undefined ? ['content', finding[1]] : (symbolKeyIn(value) ?? finding);
+  if (finding?.loss === 'methods' && field === undefined) return { ...finding, loss: 'content' };
+  return symbolKeyIn(value) ?? finding;
+}
+
+function hiddenFieldOf(value: object): string | undefined {
+  return types.isNativeError(value) ? HIDDEN_ERROR_FIELDS.find((name) => Object.hasOwn(value, name)) : undefined;
+}
+
+/** Whether it has a group with modifiers, such as `(?i:a)`, or two groups with one name. */
+function hasNewSyntax({ source }: RegExp): boolean {
+  const groups = source.replaceAll(/\\./gs, '_').replaceAll(/\[[^\]]*\]/g, '_');
+  const names = groups.match(/\(\?<[^=!>][^>]*>/g) ?? [];
+  return /\(\?[ims-]+:/.test(groups) || new Set(names).size < names.length;
 }
 
 function symbolKeyIn(value: object): Finding | null {
   const key = Object.getOwnPropertySymbols(value).find(
     (one) => Object.getOwnPropertyDescriptor(value, one)?.enumerable,
   );
-  return key === undefined ? null : ['content', `an object with the key ${String(key)}`];
+  return key === undefined ? null : symbolKeyFinding(key);
+}
+
+export function symbolKeyFinding(key: symbol): Finding {
+  return { loss: 'content', what: `an object with the key ${String(key)}` };
 }
 
 const examined = new WeakMap<object, Finding | null>();
@@ -93,7 +127,7 @@ function examineClass(prototype: object): Finding | null {
   if (!examined.has(prototype)) {
     const losses = lossesOf(prototype);
     const worst = ALL_LOSSES.find((loss) => losses.includes(loss));
-    examined.set(prototype, worst === undefined ? null : [worst, instanceOf(prototype)]);
+    examined.set(prototype, worst === undefined ? null : { loss: worst, what: instanceOf(prototype) });
   }
   return examined.get(prototype) ?? null;
 }

@@ -4,7 +4,7 @@ import { types } from 'node:util';
 import { invalidArgument } from '../../runtime/errors.js';
 import { Walk } from './walk.js';
 
-export interface Migration<Data> {
+interface Trial<Data> {
   /** Returns a new copy of the state at each call. */
   readonly copy: () => Data;
   /** Runs all steps that are due. */
@@ -13,59 +13,29 @@ export interface Migration<Data> {
   readonly initial: object;
 }
 
-export interface Trial<Data> {
-  readonly result: Data;
-  /** Those of the watched fields that the migration has read or written. */
-  readonly usedFields: ReadonlySet<string>;
-}
-
 interface Place {
   readonly path: string;
   readonly parent: object;
   readonly key: unknown;
 }
 
-/** Throws `invalid-argument` if the migration throws, or makes a NaN. `watched` are top-level fields. */
-export function tryMigration<Data extends object>(migration: Migration<Data>, watched: Iterable<string>): Trial<Data> {
-  const result = migration.copy();
-  const used = watchFields(result, watched);
-  migration.migrate(result);
-  const usedFields = new Set(used);
-  const path = findNewNaN(migration, result);
-  if (path === undefined) return { result, usedFields };
+/** Returns the migrated copy. Throws `invalid-argument` if the migration throws, or makes a NaN. */
+export function tryMigration<Data extends object>(trial: Trial<Data>): Data {
+  const result = trial.copy();
+  trial.migrate(result);
+  const path = findNewNaN(trial, result);
+  if (path === undefined) return result;
   throw invalidArgument(
     'migrate',
     `it would make ${path} NaN, so nothing was changed. If a step reads a field that an older state lacks, give that field a default. Start code with a corrected migrate`,
   );
 }
 
-function watchFields(data: object, names: Iterable<string>): ReadonlySet<string> {
-  const used = new Set<string>();
-  for (const name of names) {
-    if (!Object.hasOwn(data, name)) continue;
-    let value: unknown = Reflect.get(data, name);
-    Object.defineProperty(data, name, {
-      get() {
-        used.add(name);
-        return value;
-      },
-      set(next) {
-        used.add(name);
-        value = next;
-      },
-    });
-  }
-  return used;
-}
-
 /**
  * A migration may move or copy a NaN of the app's own. So a NaN is new only if a second trial makes it too, on a copy
  * without any. A field that is NaN in `initial` is meant to be.
  */
-function findNewNaN<Data extends object>(
-  { copy, migrate, initial }: Migration<Data>,
-  result: Data,
-): string | undefined {
+function findNewNaN<Data extends object>({ copy, migrate, initial }: Trial<Data>, result: Data): string | undefined {
   const intended = new Set(placesOfNaN(initial).map(({ key }) => key));
   const paths = new Set(placesOfNaN(result).flatMap(({ path, key }) => (intended.has(key) ? [] : path)));
   if (paths.size === 0) return undefined;

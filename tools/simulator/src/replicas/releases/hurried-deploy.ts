@@ -5,9 +5,9 @@ import { expectShops, settleDoubts } from './oracle.js';
 import type { Slip } from './plan.js';
 import { expectedShop } from './shop.js';
 import type { ReleasesSite } from './site.js';
-import { type Build, buildOf, FORGOTTEN_FIELD, renameRevenue } from './slips.js';
+import { type Build, buildOf, renameRevenue } from './slips.js';
 
-type Sign = 'a refusal' | 'a warning' | 'a stopped rollout';
+type Sign = 'a refusal' | 'a stopped rollout';
 
 /** Longer than the removal of a member that is gone. */
 const REPAIR_MS = 40_000;
@@ -36,7 +36,7 @@ export async function deployHurriedRelease(site: ReleasesSite): Promise<void> {
   await settleDoubts(site);
   const expected = expectedShop(release, site.acknowledged);
   if (sign === null) renameRevenue(expected);
-  await expectShops(site, [expected]);
+  await expectShops(site, expected);
 }
 
 function checkSign(slip: Slip, sign: Sign | null): void {
@@ -56,9 +56,7 @@ async function upgrade(site: ReleasesSite, machine: ReplicaMachine, build: Build
   machine.start();
   await site.expect('liveness', async () => {
     const whyNot = await site.whyRolloutWaits(machine);
-    const { warnings = [], difference } = machine.status ?? {};
-    if (warnings.some((text) => text.includes(FORGOTTEN_FIELD))) sign = 'a warning';
-    else if (whyNot !== null && difference) sign = 'a stopped rollout';
+    if (whyNot !== null && machine.status?.difference) sign = 'a stopped rollout';
     return sign === null ? whyNot : null;
   });
   return sign;

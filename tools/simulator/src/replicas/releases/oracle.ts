@@ -15,8 +15,7 @@ export function settleDoubts(site: ReleasesSite): Promise<void> {
   });
 }
 
-/** Resolves with the position of the expected shop that every member equals. */
-export async function expectShops(site: ReleasesSite, expected: readonly Shop[]): Promise<number> {
+export async function expectShops(site: ReleasesSite, expected: Shop): Promise<void> {
   let shops: unknown[] = [];
   await site.expect('liveness', async () => {
     shops = [];
@@ -27,8 +26,9 @@ export async function expectShops(site: ReleasesSite, expected: readonly Shop[])
       (shops.length < site.setup.voters ? 'a voter is missing' : null)
     );
   });
-  const at = expected.findIndex((one) => shops.every((shop) => isDeepStrictEqual(shop, one)));
-  if (at >= 0) return at;
+  // The comparison of two maps ignores their order.
+  const orderOf = (shop: unknown): string => [...(shop as Shop).sales.keys()].join();
+  if (shops.every((shop) => isDeepStrictEqual(shop, expected) && orderOf(shop) === orderOf(expected))) return;
   throw new Violation(
     'equals-oracle',
     inspect({ expected, shops }, { depth: null, compact: true, breakLength: Infinity }),

@@ -4,7 +4,7 @@ import type { PlannedRound } from '../../runs/simulator.js';
 import { FAULTS, type FaultKind, type ReplicasSetup, replicasPlanOf } from '../plan.js';
 
 export const PLACES = ['top-level', 'nested'] as const;
-export const RULES = ['same-version', 'new-version', 'migration'] as const;
+export const RULES = ['same-version', 'new-version', 'conversion'] as const;
 export const ROLLOUTS = [
   'rolling',
   'all-at-once',
@@ -12,6 +12,8 @@ export const ROLLOUTS = [
   'canary-corrected',
   'rollback',
   'old-standby',
+  'skipped-release',
+  'half-skipped-release',
 ] as const;
 
 /** The last release of a run. `rename` is correct, and shows that a slip is needed to stop a deploy. */

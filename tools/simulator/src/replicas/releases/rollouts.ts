@@ -12,6 +12,8 @@ interface Deploy {
   readonly next: Release;
   /** An earlier build of `next`, whose new field has another value. */
   readonly draft: Release;
+  /** The release before `next`. It is a later one than the site's only if the rollout skips a release. */
+  readonly previous: Release;
   /** Resolves when the faults of the round are over. */
   readonly calm: () => Promise<void>;
 }
@@ -31,7 +33,16 @@ export const ROLL_OUT: Readonly<Record<Round['rollout'], (site: ReleasesSite, de
   },
 
   async 'canary-corrected'(site, { next, draft }) {
-    await runCanary(site, draft);
+    // If the version rose first, the canary would run its own `migrate`.
+    const canary = await runCanary(site, draft);
+    const others = site.random.shuffled(site.fleet.machines).filter((machine) => machine !== canary);
+    await site.rollOut(next, [canary, ...others]);
+  },
+
+  'skipped-release': (site, { next }) => site.rollOut(next),
+
+  async 'half-skipped-release'(site, { next, previous }) {
+    await runCanary(site, previous);
     await site.rollOut(next);
   },
 

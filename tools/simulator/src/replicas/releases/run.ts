@@ -5,7 +5,7 @@ import { deployHurriedRelease } from './hurried-deploy.js';
 import { expectShops, settleDoubts } from './oracle.js';
 import { type Round, releasesPlanOf } from './plan.js';
 import { OBSERVED_MS, ROLL_OUT } from './rollouts.js';
-import { expectedShop, type Release } from './shop.js';
+import { expectedShop, FAILING, type Feature, type Release } from './shop.js';
 import { ReleasesSite } from './site.js';
 
 const MAX_CALL_GAP_MS = 200;
@@ -34,28 +34,33 @@ function sendCalls(site: ReleasesSite): void {
 
 async function deploy(site: ReleasesSite, { at, place, rules, rollout, faults }: Round): Promise<void> {
   const { fleet, release } = site;
-  const version = release.version + (rules === 'same-version' ? 0 : 1);
   const name = `feature${at}`;
-  const build = (price: number): Release => ({
-    version,
-    features: [...release.features, { name, place, rules, version, price }],
-  });
-  const [draft, next] = [build(10), build(20)];
+  const skips = rollout === 'skipped-release' || rollout === 'half-skipped-release';
+  const previous = skips
+    ? withFeature(release, { name: `skipped${at}`, place, rules: 'new-version', price: 7 })
+    : release;
+  const [draft, next] = [10, 20].map((price) => withFeature(previous, { name, place, rules, price })) as [
+    Release,
+    Release,
+  ];
   for (const what of [place, rules, rollout]) site.injected(what, name);
-  site.offered = ['sell', name];
+  site.offered = ['sell', FAILING, name];
   const faultsEnded = Promise.all(faults.map((kind) => injectFault(site, kind)));
   const calm = async (): Promise<void> => {
     await fleet.done(faultsEnded);
     for (const { drive } of fleet.machines) drive.heal();
     for (const machine of fleet.machines) await site.awaitReady(machine);
   };
-  await ROLL_OUT[rollout](site, { next, draft, calm });
+  await ROLL_OUT[rollout](site, { next, draft, previous, calm });
   await calm();
   await site.awaitInUse(next, site.random.pick(fleet.machines));
   site.offered = [];
   await settleDoubts(site);
-  // Unless the canary was rolled back, its value may be the one that the log has added.
-  const builds = rollout === 'canary-corrected' ? [next, draft] : [next];
-  const expected = builds.map((one) => expectedShop(one, site.acknowledged));
-  site.release = builds[await expectShops(site, expected)] as Release;
+  await expectShops(site, expectedShop(next, site.acknowledged));
+  site.release = next;
+}
+
+function withFeature(release: Release, feature: Omit<Feature, 'version'>): Release {
+  const version = release.version + (feature.rules === 'same-version' ? 0 : 1);
+  return { version, features: [...release.features, { ...feature, version }] };
 }

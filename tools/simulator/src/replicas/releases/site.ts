@@ -4,7 +4,7 @@ import { Random } from '../../random.js';
 import type { App, ReplicaMachine } from '../fleet.js';
 import { ReplicaSite } from '../replica-site.js';
 import type { ReleasesPlan } from './plan.js';
-import { codeOf, type Receipt, type Release, type Shop, type ShopCommands } from './shop.js';
+import { codeOf, FAILING, type Receipt, type Release, type Shop, type ShopCommands } from './shop.js';
 import type { Build } from './slips.js';
 
 export class ReleasesSite extends ReplicaSite<ReleasesPlan, TypedReplica<Shop, ShopCommands>> {
@@ -32,7 +32,11 @@ export class ReleasesSite extends ReplicaSite<ReleasesPlan, TypedReplica<Shop, S
     if (repeatedId === undefined) this.inDoubt.set(id, command);
     const answer = await this.call(machine, (replica) => replica.propose(command, undefined, { id }));
     if (answer instanceof Error) {
-      if (answer instanceof ClusterError && answer.code === 'refused') this.count('commands that are not deployed');
+      const isRefused = answer instanceof ClusterError && answer.code === 'refused';
+      if (isRefused && command === FAILING) {
+        this.inDoubt.delete(id);
+        this.count('commands that throw');
+      } else if (isRefused) this.count('commands that are not deployed');
       return answer;
     }
     if (this.inDoubt.delete(id)) this.acknowledged.push({ ...answer, command });

@@ -7,9 +7,6 @@ export interface Build {
   readonly code: ReturnType<typeof codeOf>;
 }
 
-/** The field that a warning must name. */
-export const FORGOTTEN_FIELD = 'state.racks[*].depth';
-
 interface Change {
   readonly keepsVersion?: true;
   readonly initial?: (shop: Shop) => void;
@@ -48,14 +45,16 @@ const CHANGES: Readonly<Record<Slip, Change>> = {
       shop['visits'] = (shop['visits'] as number) + 1;
       return former(shop);
     },
+    step(shop) {
+      shop['visits'] ??= 0;
+    },
   },
   'forgotten-step': {
-    initial: (shop) => Object.assign(shop.racks[0] as object, { depth: 2 }),
+    initial: (shop) => Object.assign(shop.products, { tax: 2 }),
     command(shop, former, isInForce) {
-      if (isInForce) shop.revenue += shop.racks[0]?.['depth'] as number;
+      if (isInForce) shop.revenue += shop.products['tax'] as number;
       return former(shop);
     },
-    step() {},
   },
   'misspelled-step': {
     step(shop) {
@@ -78,6 +77,6 @@ export function buildOf(release: Release, slip: Slip): Build {
   const migrate = (shop: Shop, version: number): void => (version === next ? step : code.migrate)?.(shop, version);
   return {
     version: keepsVersion ? release.version : next,
-    code: { initial: code.initial, commands, migrate: step ? migrate : code.migrate },
+    code: { initial: code.initial, commands, migrate },
   };
 }

@@ -1,9 +1,9 @@
 /** The text by which a save records the initial value of a field. It is part of the stored format. */
 
 import { types } from 'node:util';
-import { invalidArgument } from '../../runtime/errors.js';
-import { hashOf } from '../values.js';
-import { bytesOf, Walk } from './walk.js';
+import { invalidArgument } from '../../../runtime/errors.js';
+import { hashOf } from '../../values.js';
+import { bytesOf, Walk } from '../walk.js';
 
 /** A longer description of a part is replaced by its hash. */
 const MAX_TEXT_CHARACTERS = 256;

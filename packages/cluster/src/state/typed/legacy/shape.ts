@@ -1,13 +1,12 @@
-/** The fields of a value as a tree, and the paths into it. */
+/** The fields of a value as 0.2.0 records them, and the paths into it. */
 
 import { types } from 'node:util';
-import { pathStep } from './walk.js';
+import { type Fields, isRecord } from '../paths.js';
 
-/** Stands for every record in an array, a map or a set. In a message, it may also stand for those of an object. */
+/** Stands for every record in an array, a map or a set. */
 export const EACH = null;
-export type Key = string | typeof EACH;
+type Key = string | typeof EACH;
 export type Path = readonly Key[];
-export type Fields = Record<string, unknown>;
 
 /** It is saved with the state. */
 export interface Shape {
@@ -16,11 +15,6 @@ export interface Shape {
   text?: string | undefined;
   /** The entry that added the field; at the root, that of the last migration. */
   index?: number;
-}
-
-/** An instance of a class counts, since it is a plain object on a member that has restarted. */
-export function isRecord(value: unknown): value is Fields {
-  return Object.prototype.toString.call(value) === '[object Object]';
 }
 
 export function shapeOf(value: unknown): Shape {
@@ -100,10 +94,4 @@ function writableParent(root: object, path: Path): object {
   const copy = { ...parent };
   setValue(root, parentPath, copy);
   return copy;
-}
-
-export function describePaths(paths: readonly Path[]): string {
-  const describe = (path: Path): string => `state${path.map((key) => (key === EACH ? '[*]' : pathStep(key))).join('')}`;
-  const named = paths.slice(0, 5).map(describe);
-  return named.join(', ') + (paths.length > named.length ? ` and ${paths.length - named.length} more` : '');
 }
