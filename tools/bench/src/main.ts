@@ -147,7 +147,8 @@ Scenarios under a Node client:
   replacement a whole failover with TLS and default timers under 100 puts a second, and its forecast; needs openssl
   node-client the CPU time of @understudy/client for a put and a get, to that of the package etcd3; needs etcd
 Without a server:
-  library     proposals with @understudy/cluster, to those with bare raft-node; takes --runs and --percent
+  library     proposals with @understudy/cluster, to those with bare raft-node; takes --runs and --percent.
+              TESTED_LIBRARY=CHECKOUT/packages/cluster/dist/index.js runs another build of the package
 
 CPU in µs is the processor time of all members for one operation, unless a line names the leader.
 An estimated limit is the rate at which the leader's event loop would use a whole core.`;

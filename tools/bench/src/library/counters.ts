@@ -3,10 +3,17 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { defineState, type MemoryState, startReplica } from '@understudy/cluster';
+import type * as ClusterPackage from '@understudy/cluster';
 import { FileStateMachine, RaftNode } from '@understudy/raft-node';
 import { WsTransport } from '@understudy/transport-ws';
 import { WalLevel } from '@understudy/wal-level';
+
+type MemoryState = ClusterPackage.MemoryState<number>;
+
+/** The variable names the entry file of another build, such as that of the last release. */
+const { defineState, startReplica }: typeof ClusterPackage = await import(
+  process.env['TESTED_LIBRARY'] ?? '@understudy/cluster'
+);
 
 export interface CounterOptions {
   readonly directory: string;
@@ -30,6 +37,7 @@ export const COUNTERS = {
   proposals: onCluster,
   'proposals with ids': withIds,
   'typed commands': withTypes,
+  'scans of 100,000 records': withScans,
   'raft-node': (options: CounterOptions) => onRaftNode(options, newState(), ({ bytes }) => bytes),
   'raft-node with JSON': (options: CounterOptions) =>
     onRaftNode(
@@ -37,17 +45,37 @@ export const COUNTERS = {
       newState((data) => JSON.parse(UTF8.decode(data))[1].text.length),
       ({ input }) => Buffer.from(JSON.stringify(['add', input])),
     ),
+  'raft-node with scans': (options: CounterOptions) => {
+    const accounts = newAccounts();
+    return onRaftNode(
+      options,
+      newState(() => totalOf(accounts)),
+      ({ bytes }) => bytes,
+    );
+  },
 };
+
+const SCANNED_RECORDS = 100_000;
 
 const UTF8 = new TextDecoder();
 
-function newState(lengthOf = (data: Uint8Array): number => data.length): MemoryState<number> {
+function newState(lengthOf = (data: Uint8Array): number => data.length): MemoryState {
   let bytes = 0;
   return {
     apply: ({ data }) => (bytes += lengthOf(data)),
     serialize: () => Buffer.from(String(bytes)),
     restore: (saved) => (bytes = Number(Buffer.from(saved).toString())),
   };
+}
+
+function newAccounts(): Map<number, { id: number; balance: number }> {
+  return new Map(Array.from({ length: SCANNED_RECORDS }, (_, id) => [id, { id, balance: id % 100 }]));
+}
+
+function totalOf(accounts: ReturnType<typeof newAccounts>): number {
+  let total = 0;
+  for (const { balance } of accounts.values()) total += balance;
+  return total;
 }
 
 async function onCluster(options: CounterOptions): Promise<Counter> {
@@ -72,9 +100,18 @@ async function withTypes(options: CounterOptions): Promise<Counter> {
   return { isLeader: () => replica.status().isLeader, propose: ({ input }) => replica.propose('add', input) };
 }
 
+async function withScans(options: CounterOptions): Promise<Counter> {
+  const state = defineState({
+    initial: { accounts: newAccounts(), total: 0 },
+    commands: { audit: (bank) => (bank.total = totalOf(bank.accounts)) },
+  });
+  const replica = await startReplica({ ...options, state });
+  return { isLeader: () => replica.status().isLeader, propose: () => replica.propose('audit') };
+}
+
 async function onRaftNode(
   { directory, url, peers, secret }: CounterOptions,
-  state: MemoryState<number>,
+  state: MemoryState,
   encode: (command: Command) => Uint8Array,
 ): Promise<Counter> {
   const id = peers.indexOf(url) + 1;

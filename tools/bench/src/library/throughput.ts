@@ -14,9 +14,14 @@ import { shown } from '../table.js';
 import type { COUNTERS, CounterOptions } from './counters.js';
 import type { Load, LoadResult } from './member.js';
 
-/** Each is compared with the same command on raft-node. */
-const KINDS = ['proposals', 'proposals with ids', 'typed commands'] as const;
 const PROPOSERS = [1000, 64, 1];
+/** Each kind is compared with the same command on raft-node. */
+const KINDS = [
+  { kind: 'proposals', bare: 'raft-node', loads: PROPOSERS },
+  { kind: 'proposals with ids', bare: 'raft-node', loads: PROPOSERS },
+  { kind: 'typed commands', bare: 'raft-node with JSON', loads: PROPOSERS },
+  { kind: 'scans of 100,000 records', bare: 'raft-node with scans', loads: [1] },
+] as const;
 const WARM_UP_SECONDS = 2;
 /** The speed of a machine drifts within seconds, so both sides stay up and take short turns. */
 const TURN_SECONDS = 0.25;
@@ -34,14 +39,14 @@ export async function benchLibrary(
   const [first = '', second = ''] = comparison.sides;
   for (let pair = 1; pair <= runs; pair += 1) {
     print(`pair ${pair} of ${runs}`);
-    for (const kind of KINDS) {
+    for (const { kind, bare, loads } of KINDS) {
       await withMembers(kind, (ours) =>
-        withMembers(kind === 'typed commands' ? 'raft-node with JSON' : 'raft-node', async (theirs) => {
+        withMembers(bare, async (theirs) => {
           const sides = [
             { name: first, members: ours },
             { name: second, members: theirs },
           ];
-          for (const proposers of PROPOSERS) await compare(comparison, kind, sides, proposers, scale);
+          for (const proposers of loads) await compare(comparison, kind, sides, proposers, scale);
         }),
       );
     }
