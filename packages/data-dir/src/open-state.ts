@@ -29,6 +29,8 @@ export interface StatePlace {
   readonly omitDamagedValues?: boolean;
   /** See the option of `Mvcc`. */
   readonly maxGatheredBytes?: number | undefined;
+  /** See the option of `ReplicatedState.open`. */
+  readonly maxUnflushedBytes?: number | undefined;
   readonly logger: Logger;
   /** See the option of `ReplicatedState.open`. */
   readonly selfRepair?: { readonly scrubIntervalMs: number };
@@ -76,6 +78,7 @@ export async function openState(
       directory: states,
       mvccOptions: mvccOptions(place, config),
       onFlush: place.onFlush,
+      maxUnflushedBytes: place.maxUnflushedBytes,
       ...(place.indexedRecords === undefined ? {} : { indexedRecords: place.indexedRecords }),
       ...(place.selfRepair === undefined ? {} : { selfRepair: place.selfRepair }),
       onDamage: reportOrRefuse,

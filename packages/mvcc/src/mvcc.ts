@@ -340,6 +340,11 @@ export class Mvcc {
     return this.compaction.awaitsFlush || this.catchUp.awaitsFlush;
   }
 
+  /** The size of the records that stay in memory until a flush. */
+  get unflushedBytes(): number {
+    return this.state.log.bytes;
+  }
+
   /**
    * The changes since the last call, to be written as one batch with the host's applied record. Call `flushed` before
    * the next `collectFlush`. If writing the batch fails, stop the process: the next start shows whether the store has

@@ -18,6 +18,7 @@ import type { StoreError } from '@understudy/store';
 import { type ApplyResult, applyCommand } from './commands/apply.js';
 import { ApplyCounts } from './commands/apply-counts.js';
 import type { Observers } from './commands/command.js';
+import { applyAfter } from './database/apply-after.js';
 import { CompactionGate } from './database/compaction-gate.js';
 import { DiskUsage } from './database/disk-usage.js';
 import { IndexFolder } from './database/index-folder.js';
@@ -83,6 +84,8 @@ export interface ReplicatedStateDeps {
    * that needs a corrupt record throws.
    */
   readonly selfRepair?: SelfRepairOptions;
+  /** While more bytes of records than this wait for a flush, entries wait too. Default: no limit. */
+  readonly maxUnflushedBytes?: number | undefined;
 }
 
 const DEFRAGMENT_PIECES = 16;
@@ -231,8 +234,15 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     return this.#applied.confState;
   }
 
-  /** A change of very many keys is applied in steps, and so is one that waits for the repair of a record. */
+  /** A change of very many keys is applied in steps, and so is one that waits for a flush, or for the repair of a record. */
   apply(command: Command<object>): ApplyResult | LongApply<ApplyResult> {
+    const { maxUnflushedBytes = Number.POSITIVE_INFINITY } = this.#deps;
+    if (this.mvcc.unflushedBytes <= maxUnflushedBytes) return this.#applyNow(command);
+    const kept = { ...command, data: Buffer.from(command.data) };
+    return applyAfter(this.#flushUnasked(), () => this.#applyNow(kept));
+  }
+
+  #applyNow(command: Command<object>): ApplyResult | LongApply<ApplyResult> {
     if (this.#deps.selfRepair === undefined) return this.#beginApply(command);
     try {
       const begun = this.#beginApply(command);
@@ -575,16 +585,21 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   #flushDeletions(): void {
     if (this.#flushingDeletions || this.#closed || !this.#database.mvcc.awaitsFlush) return;
     this.#flushingDeletions = true;
-    this.#exclusively(() => this.#flushNow()).then(
-      () => {
-        this.#flushingDeletions = false;
-        this.#flushDeletions();
-      },
-      (error: Error) => {
-        this.#flushingDeletions = false;
-        // An entry that waits for a repair is followed by a flush.
-        if (!isDamagedRecord(error)) this.#failed(error);
-      },
-    );
+    void this.#flushUnasked().then((isFlushed) => {
+      this.#flushingDeletions = false;
+      if (isFlushed) this.#flushDeletions();
+    });
+  }
+
+  /** A flush that the state needs itself. Resolves with false if it has failed. */
+  async #flushUnasked(): Promise<boolean> {
+    try {
+      await this.#exclusively(() => this.#flushNow());
+      return true;
+    } catch (error) {
+      // An entry that waits for a repair is followed by a flush.
+      if (!isDamagedRecord(error)) this.#failed(error as Error);
+      return false;
+    }
   }
 }

@@ -78,6 +78,8 @@ const CACHE_SHARE = 1 / 8;
  */
 const FLUSH_ENTRIES = 1500;
 const FLUSH_BYTES = 2 * 1024 * 1024;
+/** If flushes fall behind by this share of the limit for the state, entries wait for them. */
+const UNFLUSHED_SHARE = 1 / 8;
 
 /** A proposal may be larger than its request by half: for the structure of a transaction, and headers. */
 const PROPOSAL_HEADROOM = 1.5;
@@ -189,6 +191,7 @@ function stateLimits(
     selfRepair: { scrubIntervalMs },
     omitDamagedValues: true,
     maxGatheredBytes: memoryLimit && maxGatheredBytes(memoryLimit),
+    maxUnflushedBytes: memoryLimit && Math.max(FLUSH_BYTES, UNFLUSHED_SHARE * memoryLimit.totalBytes),
     indexedRecords: INDEXED_RECORDS,
     now: () => performance.now(),
     maxCacheBytes: Math.min(MAX_CACHE_BYTES, Math.floor((memoryLimit?.totalBytes ?? 0) * CACHE_SHARE)),
