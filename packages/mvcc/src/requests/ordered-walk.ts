@@ -141,7 +141,8 @@ function sortValue(state: KvState, { sortTarget }: RangeRequest, candidate: Cand
     case SortTarget.mod:
       return candidate.modRevision;
     case SortTarget.value:
-      return candidate.value(state);
+      // A view would keep its whole record in memory, and the pool that the record was copied to.
+      return new Uint8Array(candidate.value(state));
     default:
       return 0;
   }

@@ -6,7 +6,7 @@
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import type { KeyValue } from '../contracts/key-value.js';
 import { MvccError } from '../contracts/mvcc-error.js';
-import type { RangeRequest } from '../contracts/request.js';
+import { type RangeRequest, SortTarget } from '../contracts/request.js';
 import type { KvState } from '../state/kv-state.js';
 import { Candidate } from './candidate.js';
 import { OrderedWalk } from './ordered-walk.js';
@@ -14,7 +14,7 @@ import { countKeys, findLastKeys, firstKeys, isPlain, needsWalk, select } from '
 
 /** Keys looked up at a time. */
 const LOOK_AHEAD = 256;
-/** The heap of a key that is put in order. */
+/** The heap of a key that is put in order. The array for a value that it is sorted by takes as much again. */
 const ORDERED_KEY_BYTES = 200;
 
 export class RangeCursor {
@@ -78,7 +78,7 @@ export class RangeCursor {
   /** The memory of `ordered`. */
   get orderedBytes(): number {
     const { keys, valueBytes } = this.ordered;
-    return keys * ORDERED_KEY_BYTES + valueBytes;
+    return keys * (this.request.sortTarget === SortTarget.value ? 2 : 1) * ORDERED_KEY_BYTES + valueBytes;
   }
 
   /** Continues the walk that an order, a bound or an old revision needs, by at most `maxKeys` keys. True if it is done. */
