@@ -4,6 +4,7 @@ import type { CallMemory } from '@understudy/rpc-server';
 export class TestMemory implements CallMemory {
   heldBytes = 0;
   keptBytes = 0;
+  queuedBytes = 0;
   maxKeptBytes = Number.POSITIVE_INFINITY;
   /** What `wait` was called with, and has not resolved for. */
   readonly waiting = new Map<() => void, number>();
@@ -37,6 +38,10 @@ export class TestMemory implements CallMemory {
     if (bytes > 0 && this.keptBytes + bytes > this.maxKeptBytes) return false;
     this.keptBytes += bytes;
     return true;
+  }
+
+  queue(bytes: number): void {
+    this.queuedBytes += bytes;
   }
 }
 

@@ -26,7 +26,8 @@ export { createHttpServer } from './http/http-server.js';
 export { type BoundUrls, bindUrls, type Listen, listenOnSystem, listenOnUrls } from './http/listeners.js';
 export { WebSocketRpcServer } from './http/websocket-server.js';
 export { onWebSocket, type UpgradeListener } from './http/websocket-upgrades.js';
-export { ClientMemory, type ClientMemoryOptions } from './memory/client-memory.js';
+export type { ClientMemoryDeps, ClientMemoryOptions } from './memory/budget.js';
+export { ClientMemory } from './memory/client-memory.js';
 export { type ClientBackend, ClientPort } from './port/client-port.js';
 export {
   type ForwardingBackendDeps,

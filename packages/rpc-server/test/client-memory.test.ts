@@ -11,9 +11,12 @@ import {
   RangeResponse,
   RequestOp,
   TxnRequest,
+  WatchCreateRequest,
+  WatchRequest,
   WatchResponse,
+  WatchService,
 } from '@understudy/protocol';
-import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
+import { grpcFrame, MEMORY_REFUSAL } from '@understudy/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { type Call, type RpcTarget, StreamedList, type StreamHandler, type StreamSink } from '../src/index.js';
@@ -251,4 +254,70 @@ it('pipelined requests return their memory when their connection closes', async 
   await until(() => expect(calls).toHaveLength(4));
   socket.destroy();
   await until(() => expect(port.memory.usedBytes).toBe(0));
+});
+
+it.each(TRANSPORTS)(
+  'a request over %s that can never fit once it is decoded is refused, with the limit',
+  async (transport) => {
+    const { target, calls } = newStore();
+    const port = await openWay('serving', target, { memory: BUDGET });
+    const client = clientOf(transport, port.url);
+    const nested = (ops: number): TxnRequest =>
+      TxnRequest.create({ success: [{ requestTxn: TxnRequest.create({ failure: Array(ops).fill({}) }) }] });
+    expect(await client.call(txn, nested(50_000))).toMatch(/the decoded request would take \d+ bytes, .* hold 8388608/);
+    expect([calls.length, await client.call(txn, nested(5000))]).toEqual([0, 'ok']);
+  },
+);
+
+it('a message of a stream does not keep its frame in memory', async () => {
+  const received = Promise.withResolvers<WatchRequest>();
+  const stream: RpcTarget['stream'] = () => ({ ...idle, onMessage: received.resolve });
+  const session = connectHttp2((await openWay('serving', { stream })).url);
+  onTestFinished(() => session.destroy());
+  const request = WatchRequest.encode({ createRequest: WatchCreateRequest.create({ key: Buffer.from('k') }) });
+  const unknownField = Buffer.concat([Buffer.of(0x7a, 0x80, 0x80, 0x04), Buffer.alloc(0x10000)]);
+  openCall(session, WatchService.methods.watch).write(grpcFrame(Buffer.concat([request, unknownField])));
+  const { key } = (await received.promise).createRequest as WatchCreateRequest;
+  expect([Buffer.from(key).toString(), key.buffer.byteLength]).toEqual(['k', request.length]);
+});
+
+it('the only request of a stream stays counted until the stream ends', async () => {
+  const onMessage = vi.fn();
+  const port = await openWay('serving', { stream: () => ({ ...idle, onMessage }) });
+  const session = connectHttp2(port.url);
+  const request = RangeRequest.create({ key: new Uint8Array(MIB) });
+  openCall(session, KVService.methods.rangeStream).end(encodeGrpcMessage(RangeRequest, request));
+  await until(() => expect(onMessage).toHaveBeenCalled());
+  expect(port.memory.usedBytes).toBeGreaterThan(MIB);
+  session.destroy();
+  await until(() => expect(port.memory.usedBytes).toBe(0));
+});
+
+it('while the process has no free memory, large requests are served one at a time', async () => {
+  const { target, calls, settle } = newStore();
+  let freeBytes = 0;
+  const port = await openWay('serving', target, { memory: { bytes: BUDGET.bytes, freeBytes: () => freeBytes } });
+  const first = clientOf('gRPC', port.url).call(put, putOf(MIB, 'held'));
+  await until(() => expect(calls).toHaveLength(1));
+  const client = clientOf('gRPC', port.url);
+  expect([await client.call(put, putOf(MIB)), await client.call(put, putOf(1000))]).toEqual([
+    MEMORY_REFUSAL.text,
+    'ok',
+  ]);
+  freeBytes = 100 * MIB;
+  expect(await client.call(put, putOf(MIB))).toBe('ok');
+  settle();
+  expect(await first).toBe('ok');
+});
+
+it('a connection is closed if the messages that wait in its handlers exceed the budget', async () => {
+  const onClose = vi.fn();
+  const stream: RpcTarget['stream'] = (_method, _sink, { memory }) => {
+    memory?.queue(2 * BUDGET.bytes);
+    return { ...idle, onClose };
+  };
+  const port = await openWay('serving', { stream }, { memory: { bytes: BUDGET.bytes } });
+  clientOf('gRPC', port.url).stall();
+  await until(() => expect(onClose).toHaveBeenCalled());
+  expect(port.memory.usedBytes).toBe(0);
 });

@@ -3,6 +3,7 @@ import { expect, onTestFinished } from 'vitest';
 import {
   type ClientBackend,
   ClientMemory,
+  type ClientMemoryDeps,
   type ClientMemoryOptions,
   ClientPort,
   forwardingBackend,
@@ -41,7 +42,7 @@ export interface TestPort {
   close(): Promise<void>;
 }
 
-type Options = Partial<GrpcServerOptions> & { readonly memory?: ClientMemoryOptions };
+type Options = Partial<GrpcServerOptions> & { readonly memory?: ClientMemoryOptions & ClientMemoryDeps };
 
 /** `options` apply only to the port that the client dials. All ports close when the test ends. */
 export async function openWay(
@@ -75,7 +76,10 @@ async function open(backend: (logger: RpcBackendDeps['logger']) => ClientBackend
   const warnings: object[] = [];
   const error = (fields: object): void => expect.soft(fields).toBeUndefined();
   const logger = { info() {}, warn: (fields: object) => void warnings.push(fields), error };
-  const memory = new ClientMemory({ logger }, options.memory ?? { bytes: 512 * 1024 * 1024 });
+  const memory = new ClientMemory(
+    { logger, freeBytes: options.memory?.freeBytes },
+    options.memory ?? { bytes: 512 * 1024 * 1024 },
+  );
   const port = new ClientPort(probes.version, undefined, undefined, memory);
   const { client } = await port.listen(['http://127.0.0.1:0'], [], guard, null);
   port.open(backend(logger), probes);

@@ -20,6 +20,7 @@ export {
   type Probe,
   type ReadyCheck,
 } from './conditions.js';
+export { countEncodedElements } from './count-elements.js';
 export { FairQueue } from './fair-queue.js';
 export { GrpcChannel, grpcFrame, grpcHeaders } from './grpc-channel.js';
 export { type GrpcEnd, type GrpcListener, readGrpcResponse } from './grpc-response.js';

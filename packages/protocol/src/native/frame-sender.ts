@@ -39,7 +39,7 @@ export class FrameSender {
   flush(): void {
     if (this.closed) return;
     this.flushes += 1;
-    this.writer.flush(this.sendFrame);
+    this.writer.flush(this.sendFrame, this.transport.keptBytes?.());
     if (this.congested || this.transport.bufferedBytes === undefined) return;
     if (this.transport.bufferedBytes() > this.highWaterBytes) {
       this.congested = true;

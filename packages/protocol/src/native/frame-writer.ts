@@ -31,10 +31,11 @@ const MAX_ENVELOPE_BYTES = 1 + 5 + 5;
 // Above this size a frame is closed even if the peer accepts longer ones, so that the first answers need not wait for
 // the last.
 const CUT_BYTES = 1024 * 1024;
+const SLAB_BYTES = 64 * 1024;
 
 export class FrameWriter {
   // A server may have thousands of quiet connections.
-  private readonly arena = new WireWriter(64 * 1024, 2 * 1024);
+  private readonly arena = new WireWriter(SLAB_BYTES, 2 * 1024);
   private finished: Uint8Array[] = [];
   private finishedBytes = 0;
   private maxFrameBytes: number;
@@ -58,8 +59,8 @@ export class FrameWriter {
     return bodyBytes + MAX_ENVELOPE_BYTES < this.maxFrameBytes;
   }
 
-  /** Returns the frames, usually one. */
-  flush(send: (frame: Uint8Array) => void): void {
+  /** Returns the frames, usually one. The writer then keeps a buffer of at most `keptBytes` for the next ones. */
+  flush(send: (frame: Uint8Array) => void, keptBytes = SLAB_BYTES): void {
     const frames = this.finished;
     if (frames.length > 0) {
       this.finished = [];
@@ -67,6 +68,7 @@ export class FrameWriter {
       for (const frame of frames) send(frame);
     }
     if (this.arena.length > 0) send(this.arena.take());
+    this.arena.shrink(keptBytes);
   }
 
   /** Begins a message whose body takes `bodyBytes`; false if no frame of the peer can hold it. */

@@ -14,6 +14,8 @@ export interface SessionTransport {
   fail(error: ProtocolError): void;
   /** Bytes passed to `send` that are still in this process. If absent, there is no back-pressure. */
   bufferedBytes?(): number;
+  /** The longest buffer that the session may keep between two flushes, bytes. Default 64 KiB. */
+  keptBytes?(): number;
   /** Stops, and resumes, reading from the connection, because the peer does not read what is sent to it. */
   pauseReading?(): void;
   resumeReading?(): void;

@@ -186,7 +186,7 @@ export class WireReader {
   }
 
   /** Skips the value of an unknown field. Groups are obsolete, but a reader must be able to skip them. */
-  private skip(tag: number, end: number): void {
+  skip(tag: number, end: number): void {
     let groups = 0;
     let current = tag;
     for (;;) {

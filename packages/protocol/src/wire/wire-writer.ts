@@ -2,6 +2,7 @@
 // `take` returns the written bytes. Their memory is never written again, so a socket may keep it.
 import { clampInt64, clampUint64, highHalf, highHalfOfLast, lowHalf, lowHalfOfBigint } from './int64.js';
 import { utf8Length, writeUtf8 } from './utf8.js';
+import { EMPTY_BYTES } from './wire-reader.js';
 
 const SLAB_BYTES = 16 * 1024;
 /** Between its two limits, a new slab has room for this many writes like the present one. */
@@ -63,6 +64,14 @@ export class WireWriter {
   /** Discards the bytes since the last `take`. */
   discard(): void {
     this.pos = this.start;
+  }
+
+  /** Gives up a slab that is longer than `maxBytes`, unless it has bytes that were not taken. */
+  shrink(maxBytes: number): void {
+    if (this.buf.length <= Math.max(maxBytes, this.leastSlabBytes) || this.pos > this.start) return;
+    this.buf = EMPTY_BYTES;
+    this.start = 0;
+    this.pos = 0;
   }
 
   /** Keeps only the first `length` bytes since the last `take`. */

@@ -5,7 +5,7 @@
 export interface CallMemory {
   /** The most that one call can hold, however idle the process is. */
   readonly maxBytes: number;
-  /** Takes memory for an answer or for events. Returns false if the budget is busy: nothing is taken then. */
+  /** Takes memory for an answer or for events. Returns false if the budget is busy, or if the caller has gone. */
   take(bytes: number): boolean;
   /**
    * Like `take`, but waits for its turn. Rejects with an RpcError if the call ends first. `bytes` must be at most
@@ -19,4 +19,9 @@ export interface CallMemory {
    * their whole share of the budget. A negative number returns memory.
    */
   keep(bytes: number): boolean;
+  /**
+   * Counts messages that wait in the handler of a stream, like bytes that the connection has not sent. It refuses nothing:
+   * a connection with too many is closed. A negative number returns memory.
+   */
+  queue(bytes: number): void;
 }

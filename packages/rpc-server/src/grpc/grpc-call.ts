@@ -168,11 +168,6 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.onMessage(message, heldBytes);
   }
 
-  /** @throws RpcError if the budget is busy */
-  protected hold(bytes: number): void {
-    if (!this.memory.holdRequest(bytes)) throw this.memory.refusal();
-  }
-
   #inflated(payload: Uint8Array): Uint8Array {
     const { maxMessageBytes } = this.session.server;
     if (!this.#compressed) {

@@ -7,6 +7,7 @@ import { AnswerPieces } from '../calls/answer-pieces.js';
 import { toRpcError } from '../calls/errors.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { StreamHandler, StreamSink } from '../calls/service-table.js';
+import { decodeMessage } from '../memory/decode-request.js';
 import { HEADERS } from './grpc-answer.js';
 import { GrpcCall } from './grpc-call.js';
 import { LastFrame } from './last-frame.js';
@@ -93,10 +94,8 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
 
   protected override onMessage(payload: Uint8Array): void {
     this.#messages += 1;
-    // The handler counts what it keeps of a message.
-    this.memory.dropRequest();
-    if (this.method.kind === 'server-stream' && this.#messages > 1) return;
-    this.#handler?.onMessage(this.method.input.decode(payload));
+    if (this.method.kind === 'server-stream' && this.#messages > 1) this.memory.dropRequest();
+    else this.#handler?.onMessage(decodeMessage(this.method, payload, this.memory));
   }
 
   protected override onHalfClose(): void {

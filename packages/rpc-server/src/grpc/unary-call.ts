@@ -2,7 +2,8 @@
 import { encodeGrpcMessage, isReadOnlyCall, RpcError, StatusCode } from '@understudy/protocol';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
 import { closeLists } from '../calls/message-lists.js';
-import { decodedBytes, PROTOBUF_FACTOR, TINY_MESSAGE_BYTES } from '../memory/costs.js';
+import { PROTOBUF_FACTOR, TINY_MESSAGE_BYTES } from '../memory/costs.js';
+import { decodeRequest } from '../memory/decode-request.js';
 import { HEADERS, OK_TRAILERS } from './grpc-answer.js';
 import { GrpcCall } from './grpc-call.js';
 import { LongMessageSender } from './long-message.js';
@@ -28,11 +29,10 @@ export class UnaryCall extends GrpcCall {
   protected override onMessage(payload: Uint8Array, heldBytes: number): void {
     // As in gRPC's servers, the call begins when its message has arrived; a second message is ignored.
     if (this.#asked) return;
-    const { input } = this.method;
     const { length } = payload;
-    if (length > TINY_MESSAGE_BYTES) this.hold(Math.max(0, PROTOBUF_FACTOR * length - heldBytes));
-    const request = input.decode(payload);
-    this.hold(decodedBytes(input, request, length));
+    const bytes = length > TINY_MESSAGE_BYTES ? Math.max(0, PROTOBUF_FACTOR * length - heldBytes) : 0;
+    if (!this.memory.holdRequest(bytes)) throw this.memory.refusal();
+    const request = decodeRequest(this.method.input, payload, this.memory);
     this.#asked = true;
     this.raw = payload;
     this.session.server.target.unary(this.method, request, this).then(

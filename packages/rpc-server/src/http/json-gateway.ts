@@ -9,7 +9,6 @@ import {
   gatewayError,
   isReadOnlyCall,
   type MethodDescriptor,
-  parseJson,
   RpcError,
   stringifyJson,
 } from '@understudy/protocol';
@@ -17,7 +16,7 @@ import { AbortableCall } from '../calls/abortable-call.js';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
 import type { Call, RpcTarget } from '../calls/service-table.js';
 import type { CallAccount } from '../memory/call-account.js';
-import { decodedBytes } from '../memory/costs.js';
+import { parseRequest } from '../memory/decode-request.js';
 import { scheduled } from '../memory/scheduled-pieces.js';
 import { gatewayFailure } from './gateway-failure.js';
 import { answer, answerInPieces, answerJson, answerText } from './http-answer.js';
@@ -82,7 +81,7 @@ export class JsonGateway {
         request.resume();
         throw memory.refusal();
       }
-      const message = parse(method, await readBody(request, this.#maxBodyBytes, memory), memory);
+      const message = parseRequest(method.input, await readBody(request, this.#maxBodyBytes, memory), memory);
       const call = new AbortableCall(jsonCall(request, memory));
       response.on('close', () => call.abandon());
       await this.#answer(method, message, call, response, memory);
@@ -120,13 +119,6 @@ export class JsonGateway {
       this.#dispatcher.unaryEnded?.(method, message, call, pieces?.encodedBytes ?? whole.length);
     }
   }
-}
-
-/** @throws RpcError if the budget has no memory for the decoded request */
-function parse({ input }: MethodDescriptor, text: string, memory: CallAccount): object {
-  const message = parseJson(input, text);
-  if (!memory.holdRequest(decodedBytes(input, message, text.length))) throw memory.refusal();
-  return message;
 }
 
 function answerError(response: ServerResponse, error: unknown): void {

@@ -10,7 +10,6 @@ import {
   gatewayError,
   gatewayStreamError,
   type MethodDescriptor,
-  parseJson,
   RpcError,
   toJson,
 } from '@understudy/protocol';
@@ -19,6 +18,7 @@ import { startDeadline } from '../calls/deadline-timer.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { Call, RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
 import type { CallAccount } from '../memory/call-account.js';
+import { parseMessage } from '../memory/decode-request.js';
 import { scheduled } from '../memory/scheduled-pieces.js';
 import { gatewayFailure } from './gateway-failure.js';
 import { answerJson, writePieces } from './http-answer.js';
@@ -66,7 +66,7 @@ export function serveJsonStream(
   readValues(request, maxValueBytes, memory, {
     onValue: (text) => {
       try {
-        if (!answers.ended) handler.onMessage(parseJson(method.input, text));
+        if (!answers.ended) handler.onMessage(parseMessage(method, text, memory));
       } catch (error) {
         fail(error);
       }

@@ -3,12 +3,13 @@
  * While the client does not read answers, its requests are not read.
  */
 import type { IncomingMessage } from 'node:http';
-import { gatewayStreamError, type MethodDescriptor, parseJson, toJson } from '@understudy/protocol';
+import { gatewayStreamError, type MethodDescriptor, toJson } from '@understudy/protocol';
 import type { WebSocket } from 'ws';
 import { AnswerPieces } from '../calls/answer-pieces.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
 import { CallAccount } from '../memory/call-account.js';
+import { parseMessage } from '../memory/decode-request.js';
 import { scheduled } from '../memory/scheduled-pieces.js';
 import { gatewayFailure } from './gateway-failure.js';
 import { clientOf } from './http-request.js';
@@ -41,7 +42,7 @@ export function serveJsonSocket(
   });
   socket.on('message', (data: Buffer) => {
     try {
-      if (!answers.ended) handler?.onMessage(parseJson(method.input, decodeJson(data)));
+      if (!answers.ended) handler?.onMessage(parseMessage(method, decodeJson(data), memory));
     } catch (error) {
       answers.end(error);
     }

@@ -19,7 +19,8 @@ import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { Call, CertificateLogin, RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
 import { CallAccount } from '../memory/call-account.js';
 import type { ConnectionMemory } from '../memory/connection-memory.js';
-import { decodedBytes, PROTOBUF_FACTOR, SMALL_BYTES, TINY_MESSAGE_BYTES } from '../memory/costs.js';
+import { PROTOBUF_FACTOR, SMALL_BYTES, TINY_MESSAGE_BYTES } from '../memory/costs.js';
+import { decodeMessage, decodeRequest } from '../memory/decode-request.js';
 import { scheduled } from '../memory/scheduled-pieces.js';
 
 /** A request that is a small part of a longer frame is copied, so that it does not keep the frame in memory. */
@@ -51,15 +52,16 @@ export class NativeCalls implements ServerHandler {
     const { timeoutMs, token, requireLeader } = call;
     const frameBytes = view.buffer.byteLength;
     const raw = frameBytes > MAX_SHARED_FRAME_BYTES && frameBytes > 2 * view.length ? new Uint8Array(view) : view;
-    const request = method.input.decode(raw);
-    const { length } = raw;
-    const bytes =
-      length > TINY_MESSAGE_BYTES ? PROTOBUF_FACTOR * length + decodedBytes(method.input, request, length) : 0;
+    const bytes = raw.length > TINY_MESSAGE_BYTES ? PROTOBUF_FACTOR * raw.length : 0;
     const memory = new CallAccount(this.#deps.memory);
-    // The frame has had its turn already.
-    if (!memory.open(method, token?.length) || !memory.holdRequest(bytes, true)) {
+    let request: object;
+    try {
+      // The frame has had its turn already.
+      if (!memory.open(method, token?.length) || !memory.holdRequest(bytes, true)) throw memory.refusal();
+      request = decodeRequest(method.input, raw, memory);
+    } catch (error) {
       memory.release();
-      throw memory.refusal();
+      throw error;
     }
     const given = new AbortableCall({
       raw,
@@ -149,7 +151,7 @@ export class NativeCalls implements ServerHandler {
     const call = { raw: null, timeoutMs: undefined, token, ...from, requireLeader, memory };
     const handler = dispatcher.stream(method, answers, call);
     answers.handler = handler;
-    stream.onMessage = (payload) => handler.onMessage(method.input.decode(payload));
+    stream.onMessage = (payload) => handler.onMessage(decodeMessage(method, payload, memory));
     stream.onHalfClose = () => handler.onHalfClose();
     stream.onWritable = () => answers.onWritable();
   }

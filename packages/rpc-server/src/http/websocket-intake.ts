@@ -5,6 +5,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { Area } from '../memory/areas.js';
 import { Arrival } from '../memory/arrival.js';
 import { CallAccount } from '../memory/call-account.js';
 import { memoryOf } from '../memory/client-memory.js';
@@ -59,6 +60,7 @@ export class WebSocketIntake {
   }
 
   #received(chunk: Buffer): void {
+    this.connection.budget.pace.received();
     this.#boundary.push(chunk);
     const length = Math.min(this.#boundary.messageBytes, this.#maxMessageBytes);
     if (length <= TINY_MESSAGE_BYTES || this.#isWaiting) return;
@@ -69,15 +71,18 @@ export class WebSocketIntake {
     const { account, arrival } = this.#message;
     const bytes = PROTOBUF_FACTOR * length;
     if (arrival.needs(bytes)) return;
-    if (account.take(PAUSED_BYTES)) void this.#wait(account, arrival, bytes);
+    if (this.connection.budget.admits(this.connection, Area.paused, PAUSED_BYTES, true))
+      void this.#wait(arrival, bytes);
     else this.#refuse(account);
   }
 
-  async #wait(account: CallAccount, arrival: Arrival, bytes: number): Promise<void> {
+  async #wait(arrival: Arrival, bytes: number): Promise<void> {
+    const { connection } = this;
+    connection.budget.add(connection, Area.paused, PAUSED_BYTES);
     this.#isWaiting = true;
     this.#socket.pause();
     await arrival.wait(bytes).catch(() => undefined);
-    account.give(PAUSED_BYTES);
+    connection.budget.add(connection, Area.paused, -PAUSED_BYTES);
     if (this.#message?.arrival !== arrival) arrival.end();
     this.#isWaiting = false;
     if (!this.#isPaused) this.#socket.resume();

@@ -185,6 +185,7 @@ export class WebSocketRpcServer {
         socket.close(CLOSE_PROTOCOL_ERROR, closeReason(error.message));
       },
       bufferedBytes: () => socket.bufferedAmount,
+      keptBytes: () => intake.connection.budget.writeBufferBytes,
       pauseReading: () => intake.pause(),
       resumeReading: () => intake.resume(),
     };

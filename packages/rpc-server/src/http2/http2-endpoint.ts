@@ -175,6 +175,7 @@ export abstract class Http2Endpoint<Stream extends Http2Stream = Http2Stream> im
   #receive(chunk: Buffer): void {
     if (this.gone) return;
     this.alive = true;
+    this.output.memory?.budget.pace.received();
     this.#pace.received(chunk.length);
     try {
       this.#input.push(chunk);

@@ -327,6 +327,7 @@ export class Http2Output {
   flush(): void {
     if (this.#buffer.isEmpty) return;
     this.#buffer.writeTo(this.#socket);
+    if (this.memory !== null) this.#buffer.writer.shrink(this.memory.budget.writeBufferBytes);
     this.#count();
     if (this.blocksReading && !this.#socket.writableEnded) this.#socket.pause();
     // In the next round: a client that reads at once would otherwise keep the event loop with one long answer.

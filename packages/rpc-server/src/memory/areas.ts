@@ -14,18 +14,29 @@ export const Area = {
   unsent: 3,
   /** What stays while a client is idle: connections, streams, watches and calls that wait for a lock. */
   kept: 4,
+  /** What was read from sockets that wait for `requests`. Nothing waits for it. */
+  paused: 5,
 } as const;
 export type Area = (typeof Area)[keyof typeof Area];
 
 /** Bytes by area. */
-export type AreaBytes = [small: number, requests: number, answers: number, unsent: number, kept: number];
+export type AreaBytes = [
+  small: number,
+  requests: number,
+  answers: number,
+  unsent: number,
+  kept: number,
+  paused: number,
+];
 
 /** What an area can always have. */
-export const GUARANTEED: Readonly<AreaBytes> = [1 / 8, 3 / 8, 9 / 16, 1 / 8, 3 / 4];
+export const GUARANTEED: Readonly<AreaBytes> = [1 / 8, 3 / 8, 9 / 16, 1 / 8, 3 / 4, 1 / 8];
 /** What an area can have at most. */
-export const MOST: Readonly<AreaBytes> = [1 / 8, 1 / 2, 3 / 4, 1 / 8, 3 / 4];
+export const MOST: Readonly<AreaBytes> = [1 / 8, 1 / 2, 3 / 4, 1 / 8, 3 / 4, 1 / 2];
 /** What one connection can have of an area. For calls, it is less than the guarantee, which leaves some to others. */
-export const SHARE: Readonly<AreaBytes> = [1 / 16, 1 / 4, 17 / 32, 1 / 4, 9 / 16];
+export const SHARE: Readonly<AreaBytes> = [1 / 16, 1 / 4, 17 / 32, 1 / 4, 9 / 16, 1 / 2];
+/** Beyond this, requests and answers also need memory that the process really has. */
+export const UNCHECKED = 1 / 8;
 /** The largest answer. It fits into the share of a connection that has a few streams stalled. */
 export const LARGEST_ANSWER = 1 / 2;
 

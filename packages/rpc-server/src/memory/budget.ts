@@ -7,9 +7,10 @@ import { RpcError, type RpcStatus } from '@understudy/protocol';
 import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
 import { AbuseLog } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
-import { Area, type AreaBytes, GUARANTEED, KeptUpTo, MOST, SHARE, usedOf } from './areas.js';
+import { Area, type AreaBytes, GUARANTEED, KeptUpTo, MOST, SHARE, UNCHECKED, usedOf } from './areas.js';
 import { ConnectionMemory } from './connection-memory.js';
-import { CONNECTION_BYTES } from './costs.js';
+import { CONNECTION_BYTES, REAL_FACTOR } from './costs.js';
+import { IntakePace } from './intake-pace.js';
 import { type Shortage, type Waiter, WaitQueue } from './wait-queue.js';
 
 const STALL_MS = 5000;
@@ -17,11 +18,28 @@ const STALL_MS = 5000;
 const SWEEPS_PER_STALL = 10;
 /** Connections beyond the limit are accepted, so that probes are answered and other clients learn the reason. */
 const MAX_SURPLUS_CONNECTIONS = 256;
+/** The write buffers of idle connections are not counted. They are limited for each, and for all together. */
+const WRITE_BUFFER_BYTES = 256 * 1024;
+const WRITE_BUFFERS_SHARE = 1 / 8;
 const DROPPED: RpcStatus = {
   ...MEMORY_REFUSAL,
   text: 'understudy: the answer is dropped: the memory budget for clients is used up',
   outcome: 'unknown',
 };
+
+export interface ClientMemoryDeps {
+  /** Gets the reason why a connection is closed. */
+  readonly logger?: Logger;
+  /** Measures how much more memory the process may take. It is called for each large call under load. Default: no limit. */
+  readonly freeBytes?: (() => number) | undefined;
+}
+
+export interface ClientMemoryOptions {
+  /** The size of the budget. It should be at least 16 times the longest request. */
+  readonly bytes: number;
+  /** How long a connection may hold memory without progress while others need it, milliseconds. Default 5 s. */
+  readonly stallMs?: number;
+}
 
 export class Budget {
   readonly bytes: number;
@@ -30,9 +48,11 @@ export class Budget {
   /** Connections that were closed to free memory. */
   closedConnections = 0;
   readonly logger: Logger | undefined;
+  readonly pace: IntakePace;
+  readonly #freeBytes: () => number;
   readonly #stallMs: number;
   readonly #log: AbuseLog | undefined;
-  readonly #used: AreaBytes = [0, 0, 0, 0, 0];
+  readonly #used: AreaBytes = [0, 0, 0, 0, 0, 0];
   /** The sum of `#used`. */
   #total = 0;
   readonly #queues: readonly WaitQueue[];
@@ -48,9 +68,11 @@ export class Budget {
   /** Whether anybody has lacked memory since the last sweep. */
   #wasShort = false;
 
-  constructor(deps: { readonly logger?: Logger }, options: { readonly bytes: number; readonly stallMs?: number }) {
+  constructor(deps: ClientMemoryDeps, options: ClientMemoryOptions) {
+    this.#freeBytes = deps.freeBytes ?? (() => Number.POSITIVE_INFINITY);
     this.bytes = options.bytes;
     this.logger = deps.logger;
+    this.pace = new IntakePace(deps.logger);
     this.#stallMs = options.stallMs ?? STALL_MS;
     this.#log = deps.logger && new AbuseLog(deps.logger, 'closed the connection of a client for lack of memory');
     this.#queues = Object.values(Area).map(
@@ -61,6 +83,11 @@ export class Budget {
   get usedBytes(): number {
     this.#measureAll();
     return this.#total;
+  }
+
+  /** The longest buffer that a connection may keep for its next write. */
+  get writeBufferBytes(): number {
+    return Math.min(WRITE_BUFFER_BYTES, (WRITE_BUFFERS_SHARE * this.bytes) / this.pace.connections);
   }
 
   /** Counts a new connection until its socket closes. */
@@ -110,8 +137,10 @@ export class Budget {
   }
 
   #fits(area: Area, bytes: number): boolean {
-    const part = (usedOf(this.#used, area) + bytes) / this.bytes;
-    return part <= GUARANTEED[area] || (part <= MOST[area] && this.#total + bytes <= this.bytes);
+    const used = usedOf(this.#used, area);
+    const part = (used + bytes) / this.bytes;
+    const isInLimits = part <= GUARANTEED[area] || (part <= MOST[area] && this.#total + bytes <= this.bytes);
+    return isInLimits && (used <= UNCHECKED * this.bytes || REAL_FACTOR * (used + bytes) <= this.#freeBytes());
   }
 
   /** Counts bytes, whether or not they fit. A negative number returns them. */

@@ -21,6 +21,8 @@ const { check } = HealthService.methods;
 const { lock } = LockService.methods;
 const { campaign } = ElectionService.methods;
 
+type OwnArea = Exclude<Area, typeof Area.small | typeof Area.paused>;
+
 export class CallAccount implements CallMemory {
   readonly connection: ConnectionMemory;
   // What the call holds, by purpose and area.
@@ -30,6 +32,7 @@ export class CallAccount implements CallMemory {
   #answer = 0;
   #piece = 0;
   #kept = 0;
+  #queued = 0;
   /** The call may wait for hours, so its request must not use the memory of those that would end the wait. */
   #keepsRequest = false;
   /** Each ends a wait with an error. */
@@ -78,6 +81,15 @@ export class CallAccount implements CallMemory {
     return true;
   }
 
+  /**
+   * Takes what a request needs once it is decoded. It has arrived, so it goes ahead of those that wait.
+   * @throws RpcError if the budget is busy, or if the request can never fit
+   */
+  holdDecoded(bytes: number): void {
+    this.#checkSize(bytes, 'the decoded request', 'send fewer operations at a time');
+    if (!this.holdRequest(bytes, true)) throw this.refusal();
+  }
+
   /** Waits where `holdRequest` has failed. Rejects if the call ends first. */
   waitForRequest(wanted: number): Promise<void> {
     const most = Math.floor(SHARE[Area.requests] * this.connection.budget.bytes);
@@ -104,7 +116,7 @@ export class CallAccount implements CallMemory {
 
   take(bytes: number): boolean {
     const { connection } = this;
-    if (this.#isReleased || this.#answer + bytes > this.maxBytes) return false;
+    if (this.#isAbandoned || this.#answer + bytes > this.maxBytes) return false;
     if (bytes === 0 || (!connection.isFull && this.#takeSmall(bytes))) this.#smallAnswer += bytes;
     else if (connection.budget.admits(connection, Area.answers, bytes, false)) this.#add(Area.answers, bytes);
     else return false;
@@ -113,7 +125,7 @@ export class CallAccount implements CallMemory {
 
   async wait(bytes: number): Promise<void> {
     this.#checkSize(bytes);
-    if (this.#isAbandoned || !this.take(bytes)) await this.#wait(Area.answers, bytes);
+    if (!this.take(bytes)) await this.#wait(Area.answers, bytes);
   }
 
   give(bytes: number): void {
@@ -168,6 +180,12 @@ export class CallAccount implements CallMemory {
     return true;
   }
 
+  queue(bytes: number): void {
+    if (this.#isReleased || bytes === 0) return;
+    this.#queued += bytes;
+    this.connection.queue(bytes);
+  }
+
   // ---- the end ----
 
   /** The caller is gone: nothing waits any more. The handler may still run, so its memory stays counted. */
@@ -179,6 +197,7 @@ export class CallAccount implements CallMemory {
   /** Returns everything. */
   release(): void {
     this.abandon();
+    this.queue(-this.#queued);
     this.#isReleased = true;
     this.dropRequest();
     this.dropPiece();
@@ -186,9 +205,9 @@ export class CallAccount implements CallMemory {
     if (this.#kept > 0) this.#add(Area.kept, -this.#kept);
   }
 
-  #checkSize(bytes: number): void {
+  #checkSize(bytes: number, subject = 'the answer', remedy = 'ask for it in parts'): void {
     if (bytes <= this.maxBytes) return;
-    const text = `understudy: the answer would take ${bytes} bytes, and one call may hold ${this.maxBytes}; ask for it in parts`;
+    const text = `understudy: ${subject} would take ${bytes} bytes, and one call may hold ${this.maxBytes}; ${remedy}`;
     this.connection.budget.refusals += 1;
     throw new RpcError(StatusCode.RESOURCE_EXHAUSTED, text, { outcome: 'not-applied' });
   }
@@ -210,7 +229,7 @@ export class CallAccount implements CallMemory {
     return true;
   }
 
-  #add(area: Exclude<Area, typeof Area.small>, bytes: number): void {
+  #add(area: OwnArea, bytes: number): void {
     if (area === Area.requests) this.#request += bytes;
     else if (area === Area.answers) this.#answer += bytes;
     else if (area === Area.unsent) this.#piece += bytes;
@@ -218,7 +237,7 @@ export class CallAccount implements CallMemory {
     this.connection.budget.add(this.connection, area, bytes);
   }
 
-  #wait(area: Exclude<Area, typeof Area.small>, bytes: number): Promise<void> {
+  #wait(area: OwnArea, bytes: number): Promise<void> {
     const ended = (): RpcError => RpcError.from({ ...etcdErrors.canceled, outcome: 'not-applied' });
     if (this.#isAbandoned) return Promise.reject(ended());
     const { connection } = this;

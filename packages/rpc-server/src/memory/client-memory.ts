@@ -1,17 +1,9 @@
 /** The memory budget as a program sees it, and the way from a socket to its part of the budget. */
 import type { Duplex } from 'node:stream';
-import type { Logger } from '../calls/logger.js';
-import { Budget } from './budget.js';
+import { Budget, type ClientMemoryDeps, type ClientMemoryOptions } from './budget.js';
 import type { ConnectionMemory } from './connection-memory.js';
 
 const DEFAULT_BYTES = 512 * 1024 * 1024;
-
-export interface ClientMemoryOptions {
-  /** The size of the budget. It should be at least 16 times the longest request. */
-  readonly bytes: number;
-  /** How long a connection may hold memory without progress while others need it, milliseconds. Default 5 s. */
-  readonly stallMs?: number;
-}
 
 const connections = new WeakMap<Duplex, ConnectionMemory>();
 let fallback: ClientMemory | undefined;
@@ -20,8 +12,7 @@ let fallback: ClientMemory | undefined;
 export class ClientMemory {
   readonly #budget: Budget;
 
-  /** `logger` gets the reason why a connection is closed. */
-  constructor(deps: { readonly logger?: Logger }, options: ClientMemoryOptions) {
+  constructor(deps: ClientMemoryDeps, options: ClientMemoryOptions) {
     this.#budget = new Budget(deps, options);
   }
 

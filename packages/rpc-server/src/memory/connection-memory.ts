@@ -11,7 +11,7 @@ export class ConnectionMemory {
   /** The connection is beyond the limit of connections. It gets only probes and lease renewals, and is closed soon. */
   readonly isSurplus: boolean;
   /** Includes what its calls hold, which may outlast it. Only the budget changes it. */
-  readonly used: AreaBytes = [0, 0, 0, 0, 0];
+  readonly used: AreaBytes = [0, 0, 0, 0, 0, 0];
   /** The bytes that wait in the socket and before it, as last measured. */
   unsentBytes = 0;
   /** When the connection began to hold bytes, or last moved some, by `performance.now()`. */
@@ -31,7 +31,9 @@ export class ConnectionMemory {
     this.isSurplus = isSurplus;
     this.#socket = socket;
     if (!isSurplus) budget.add(this, Area.kept, CONNECTION_BYTES);
+    budget.pace.add(socket);
     if (socket.destroyed) this.#close();
+    socket.on('end', () => budget.pace.received());
     socket.on('drain', () => this.refresh()).on('close', () => this.#close());
   }
 
@@ -96,6 +98,7 @@ export class ConnectionMemory {
   #close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.budget.pace.delete(this.#socket);
     if (!this.isSurplus) this.budget.add(this, Area.kept, -CONNECTION_BYTES);
     this.refresh();
     this.#updateHolder();

@@ -1,6 +1,4 @@
 /** What connections and requests count in the memory budget. */
-import type { MessageType } from '@understudy/protocol';
-import { countElements } from '../calls/message-lists.js';
 
 export const CONNECTION_BYTES = 6 * 1024;
 /** A call or a stream without its messages. */
@@ -13,12 +11,9 @@ export const PROTOBUF_FACTOR = 3;
 export const JSON_FACTOR = 4;
 /** `CALL_BYTES` includes a message of this length, so the budget never refuses a lease renewal on an open stream. */
 export const TINY_MESSAGE_BYTES = 256;
+/** A counted byte takes up to so many, with its copies and its garbage. */
+export const REAL_FACTOR = 2;
 /** What Node buffers for one direction of forwarded HTTP/1.1 or WebSocket while the receiver takes no more. */
 export const PIPE_BYTES = 192 * 1024;
 /** The decoded objects for one element of a list, such as an operation of a transaction, and for its result. */
-const ELEMENT_BYTES = 500;
-
-/** What a request of this length costs in addition once it is decoded. */
-export function decodedBytes(type: MessageType<object>, request: object, length: number): number {
-  return length <= TINY_MESSAGE_BYTES ? 0 : ELEMENT_BYTES * countElements(type, request);
-}
+export const ELEMENT_BYTES = 500;

@@ -30,6 +30,25 @@ export function writeQueueOf(socket: Duplex, logger: Logger | undefined): number
   return 0;
 }
 
+interface Reader {
+  readonly reading?: boolean;
+  readonly readStart?: () => void;
+  readonly readStop?: () => void;
+}
+
+/**
+ * Stops or continues the reads from the kernel, unless Node has stopped them itself. `pause` would not do: Node then goes
+ * on reading until its own buffer is full.
+ */
+export function setReading(socket: Duplex, isReading: boolean, logger: Logger | undefined): void {
+  const handle = (socket as { _handle?: Reader | null })._handle;
+  if (typeof handle?.readStart === 'function' && typeof handle.readStop === 'function') {
+    if (handle.reading === true) handle[isReading ? 'readStart' : 'readStop']?.();
+  } else if (logger !== undefined && socket instanceof Socket && !socket.destroyed) {
+    warnOnce(logger, '_handle.readStop', 'thousands of simultaneous clients can delay heartbeats');
+  }
+}
+
 /**
  * Makes a TLS server trust an intermediate CA without its root. Node has the option `allowPartialTrustChain`, but its
  * servers ignore it. This fails closed: without the field, Node refuses every chain that does not end in a trusted root.

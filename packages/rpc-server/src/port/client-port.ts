@@ -105,6 +105,7 @@ export class ClientPort {
       onConnection: (socket) => (memory === undefined ? memoryOf(socket) : memory.accept(socket)),
       onRequest: (request, response) => this.#request(request, response),
       onUpgrade: (request, socket, head) => {
+        memoryOf(socket).budget.pace.received();
         if (this.#backend === null) closeWith(socket, rawHttpResponse('503 Service Unavailable', this.#waitsFor));
         else {
           // A forwarded request has the certificate of the standby, not of the user.
@@ -246,6 +247,7 @@ export class ClientPort {
   }
 
   #request(request: IncomingMessage, response: ServerResponse): void {
+    memoryOf(request.socket).budget.pace.received();
     if (this.routes?.handle(request, response)) return;
     if (this.#backend !== null) {
       this.#backend.onRequest(request, response);

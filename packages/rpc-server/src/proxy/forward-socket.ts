@@ -80,6 +80,7 @@ export function forwardUpgrade(
         socket.pipe(onward).pipe(socket);
         countWhilePaused(socket, connection);
         countWhilePaused(onward, connection);
+        socket.on('data', () => connection.budget.pace.received());
         onward.on('data', () => connection.measure());
         passed(first);
         onward.on('data', passed);
