@@ -10,6 +10,7 @@ import { type Listen, listenOnSystem } from '@understudy/rpc-server';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { Connect } from '@understudy/transport-ws';
 import { systemNames } from './net/dns/names.js';
+import { freeMemoryOf } from './process/anonymous-memory.js';
 import { memoryLimitOf, processMemory } from './process/memory-limit.js';
 import { processUsage } from './telemetry/process-usage.js';
 
@@ -18,6 +19,8 @@ export interface Environment {
   readonly network: Network;
   /** What a member has for its state; without it, there is no limit. */
   readonly memoryLimit?: Memory;
+  /** Measures how much more memory the clients may make the process take. Without it, only their budget limits them. */
+  readonly freeMemoryBytes?: () => number;
   /** Measures the used shares of the heap and of the file descriptors, from 0 to 1. Without it, neither is reported. */
   readonly processUsage?: () => { readonly heap: number; readonly descriptors: number };
   /** Opens the store to which a member writes backups. Default: `openStore` of `@understudy/backup`. */
@@ -48,5 +51,6 @@ export const systemEnvironment: Environment = {
   disk: systemDisk,
   network: { listen: listenOnSystem, connect: undefined, lookup: systemNames.lookup },
   memoryLimit: memoryLimitOf(processMemory()),
+  freeMemoryBytes: freeMemoryOf(processMemory().totalBytes),
   processUsage,
 };

@@ -4,6 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import type * as Program from './main.js';
 import { loadBuiltinModules } from './process/builtin-modules.js';
 import { codeCacheFolder, loadWithCodeCache } from './process/code-cache.js';
+import { limitGarbage } from './process/garbage-limit.js';
 import { heapFlags } from './process/heap-settings.js';
 import { memoryLimitOf, processMemory } from './process/memory-limit.js';
 import { onStopSignal } from './process/stop-signals.js';
@@ -11,6 +12,7 @@ import { onStopSignal } from './process/stop-signals.js';
 loadBuiltinModules();
 const memory = processMemory();
 for (const flag of heapFlags(memoryLimitOf(memory), memory.options)) setFlagsFromString(flag);
+limitGarbage(memory.totalBytes);
 
 const bundle = fileURLToPath(new URL('./server.cjs', import.meta.url));
 const { exports, saveCode } = loadWithCodeCache<typeof Program>(bundle, codeCacheFolder(process.env));

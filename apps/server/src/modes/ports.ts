@@ -55,7 +55,7 @@ export class Ports {
       environment.network,
       () => this.peer.dial,
       this.#reserves.clients,
-      newClientMemory(logger, environment.memoryLimit, config.maxRequestBytes),
+      newClientMemory(logger, environment, config.maxRequestBytes),
       ownRoutes,
     );
     this.defaultClient = new DefaultClientPort({

@@ -15,6 +15,11 @@ export function clientMemoryBytes(limit: Memory | undefined, maxRequestBytes: nu
   return Math.floor(Math.max(available, LEAST_BYTES, LEAST_REQUESTS * maxRequestBytes));
 }
 
-export function newClientMemory(logger: Logger, limit: Memory | undefined, maxRequestBytes: number): ClientMemory {
-  return new ClientMemory({ logger }, { bytes: clientMemoryBytes(limit, maxRequestBytes) });
+export function newClientMemory(
+  logger: Logger,
+  { memoryLimit, freeMemoryBytes }: { readonly memoryLimit?: Memory; readonly freeMemoryBytes?: () => number },
+  maxRequestBytes: number,
+): ClientMemory {
+  const bytes = clientMemoryBytes(memoryLimit, maxRequestBytes);
+  return new ClientMemory({ logger, freeBytes: freeMemoryBytes }, { bytes });
 }
