@@ -3,7 +3,7 @@
  * them.
  */
 
-import { checkPermission, type UserRecord } from '@understudy/mvcc';
+import { checkPermission, type Mvcc, type UserRecord } from '@understudy/mvcc';
 import {
   type AuthenticateRequest,
   type AuthenticateResponse,
@@ -17,8 +17,10 @@ import {
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
+import { runFirstStep } from '@understudy/protocol/internal';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { authChange, commands, MAX_CALLER_NAME_BYTES } from '@understudy/state-machine';
+import { withAnswerMemory } from '../member/answer-memory.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { Access } from './access.js';
@@ -96,24 +98,31 @@ export function addAuthService(table: ServiceTableBuilder, deps: AuthDeps): void
 
 function addReads(table: ServiceTableBuilder, member: Member): void {
   const { methods } = AuthService;
-  table.add(methods.authStatus, async (_request, call) => {
-    await member.readBarrier(call);
-    const { enabled, revision } = member.state.mvcc.auth;
-    return { header: member.header(), enabled, authRevision: revision };
-  });
-  table.add(methods.userGet, async ({ name }, call) => {
-    await member.readBarrier(call);
-    const user = member.state.mvcc.auth.user(name);
+  // The lists may be long, and one barrier may release thousands of calls.
+  const add = <I extends object, O extends object>(
+    method: MethodDescriptor<I, O, 'unary'>,
+    read: (auth: Mvcc['auth'], request: I) => O,
+  ): void => {
+    table.add(method, (request, call) =>
+      withAnswerMemory(member.memory, call, async (memory) => {
+        await member.readBarrier(call);
+        return runFirstStep(call, () => {
+          const answer = read(member.state.mvcc.auth, request);
+          memory.demand(method.output.sizeOf(answer));
+          return answer;
+        });
+      }),
+    );
+  };
+  add(methods.authStatus, ({ enabled, revision }) => ({ header: member.header(), enabled, authRevision: revision }));
+  add(methods.userGet, (auth, { name }) => {
+    const user = auth.user(name);
     if (user === undefined) throw RpcError.from(etcdErrors.userNotFound);
     return { header: member.header(), roles: [...user.roles] };
   });
-  table.add(methods.userList, async (_request, call) => {
-    await member.readBarrier(call);
-    return { header: member.header(), users: member.state.mvcc.auth.userNames() };
-  });
-  table.add(methods.roleGet, async ({ role }, call) => {
-    await member.readBarrier(call);
-    const permissions = member.state.mvcc.auth.permissions(role);
+  add(methods.userList, (auth) => ({ header: member.header(), users: auth.userNames() }));
+  add(methods.roleGet, (auth, { role }) => {
+    const permissions = auth.permissions(role);
     if (permissions === undefined) throw RpcError.from(etcdErrors.roleNotFound);
     // The role root may do everything, whatever was granted to it.
     if (role === ROOT_ROLE) return { header: member.header(), perm: [EVERYTHING] };
@@ -124,10 +133,7 @@ function addReads(table: ServiceTableBuilder, member: Member): void {
     }));
     return { header: member.header(), perm };
   });
-  table.add(methods.roleList, async (_request, call) => {
-    await member.readBarrier(call);
-    return { header: member.header(), roles: member.state.mvcc.auth.roleNames() };
-  });
+  add(methods.roleList, (auth) => ({ header: member.header(), roles: auth.roleNames() }));
 }
 
 async function change<I extends object>(

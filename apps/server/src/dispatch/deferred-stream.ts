@@ -1,31 +1,44 @@
-/** A stream whose caller is not identified yet: meanwhile the client's messages wait, up to a limit. */
-import { etcdErrors, RpcError } from '@understudy/protocol';
+/** A stream whose caller is not identified yet: meanwhile the client's messages wait, and count in the memory budget. */
+import type { MethodDescriptor } from '@understudy/protocol';
 import { runInBackground } from '@understudy/protocol/internal';
-import type { StreamHandler, StreamSink } from '@understudy/rpc-server';
+import type { Call, StreamHandler, StreamSink } from '@understudy/rpc-server';
 
-/** Most clients send few messages before the first answer; one with many leases renews all of them at once. */
-const MAX_WAITING = 100_000;
+/** What a decoded message takes beside its encoded length. */
+const MESSAGE_BYTES = 400;
+
+/** The stream as its transport has opened it. */
+export interface OpenedStream {
+  readonly method: MethodDescriptor;
+  readonly sink: StreamSink;
+  readonly call: Pick<Call, 'memory'>;
+}
 
 export class DeferredStream implements StreamHandler {
-  readonly #sink: StreamSink;
+  readonly #stream: OpenedStream;
   #handler: StreamHandler | null = null;
   /** Null once the handler has all of them. */
   #waiting: object[] | null = [];
+  #waitingBytes = 0;
   #halfClosed = false;
   #over = false;
 
-  constructor(sink: StreamSink, opening: Promise<StreamHandler>) {
-    this.#sink = sink;
+  constructor(stream: OpenedStream, opening: Promise<StreamHandler>) {
+    this.#stream = stream;
     // Also if the handler cannot take a message that has waited.
     opening.then((handler) => this.#opened(handler)).catch((error: unknown) => this.#fail(error));
   }
 
   onMessage(message: object): void {
     if (this.#over) return;
-    if (this.#waiting === null) this.#handler?.onMessage(message);
-    else if (this.#handler === null && this.#waiting.length >= MAX_WAITING) {
-      this.#fail(RpcError.from(etcdErrors.tooManyRequests));
-    } else this.#waiting.push(message);
+    if (this.#waiting === null) {
+      this.#handler?.onMessage(message);
+      return;
+    }
+    const { method, call } = this.#stream;
+    const bytes = MESSAGE_BYTES + method.input.sizeOf(message);
+    this.#waiting.push(message);
+    this.#waitingBytes += bytes;
+    call.memory?.queue(bytes);
   }
 
   onDrain(): void {
@@ -60,6 +73,7 @@ export class DeferredStream implements StreamHandler {
         return true;
       }
       this.#waiting = null;
+      this.#stream.call.memory?.queue(-this.#waitingBytes);
       if (this.#halfClosed) handler.onHalfClose();
       return false;
     });
@@ -69,6 +83,6 @@ export class DeferredStream implements StreamHandler {
     if (this.#over) return;
     this.#over = true;
     this.#waiting = null;
-    this.#sink.end(error);
+    this.#stream.sink.end(error);
   }
 }

@@ -180,11 +180,14 @@ export class Dispatcher implements RpcTarget {
         checkArrival(this.#member, method, {}, call);
         const admit = (): StreamHandler => this.#admitStream(method, counted, call, start);
         if (!this.#awaitsRaise(method)) return admit();
-        return new DeferredStream(counted, untilRaised(this.#member, call.timeoutMs).then(admit));
+        return new DeferredStream(
+          { method, sink: counted, call },
+          untilRaised(this.#member, call.timeoutMs).then(admit),
+        );
       };
       if (this.forwarder?.takes(method, {}, call) !== true) return serve();
       const opened = this.forwarder.connect(call).then((voter) => voter?.stream(method, counted, call) ?? serve());
-      return new DeferredStream(counted, opened);
+      return new DeferredStream({ method, sink: counted, call }, opened);
     });
   }
 
@@ -222,7 +225,7 @@ export class Dispatcher implements RpcTarget {
   #admitStream(method: MethodDescriptor, sink: StreamSink, call: Call, start: () => StreamHandler): StreamHandler {
     if (this.#awaitsLog(method)) {
       const opened = this.#member.replay.wait().then(() => this.#admitStream(method, sink, call, start));
-      return new DeferredStream(sink, opened);
+      return new DeferredStream({ method, sink, call }, opened);
     }
     checkExecution(this.#member, method, {}, call);
     if (method.permission === 'watch') this.#access.checkOpening(call);
@@ -236,7 +239,7 @@ export class Dispatcher implements RpcTarget {
         return start();
       });
     opened.catch((error: unknown) => this.#logIfDenied(method, call, toRpcError(error)));
-    return new DeferredStream(sink, opened);
+    return new DeferredStream({ method, sink, call }, opened);
   }
 
   #awaitsRaise(method: MethodDescriptor): boolean {

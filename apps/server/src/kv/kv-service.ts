@@ -96,7 +96,7 @@ async function put(member: Member, request: PutRequest, call: Call): Promise<Put
   checkSize(member, request.key.length + request.value.length);
   const { put: command } = commands;
   const result = succeeded(
-    await (request.prevKv
+    await (request.prevKv || request.ignoreValue
       ? proposeWrite(member, { command, request, raw: call.raw, asTxn: txnOf({ requestPut: request }) }, call)
       : member.propose(command, request, call, call.raw)),
   );

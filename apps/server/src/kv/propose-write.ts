@@ -1,5 +1,5 @@
 /**
- * Proposes a write whose answer has keys and values. Their memory is counted and set aside first, so a write that is
+ * Proposes a write whose answer has keys and values, or that keeps stored values. Their memory is counted and set aside first, so a write that is
  * refused for it has changed nothing. If the keys grow before the write is applied, only its answer can be lost.
  */
 import type { WriteSize } from '@understudy/mvcc';
@@ -37,7 +37,9 @@ export async function proposeWrite<Request extends object, Result extends object
   const first = counting.next();
   const size: WriteSize = first.done === true ? first.value : await runTask(call, counting);
   member.memory.demandOfVoters(size);
-  const waiting = memory.reserve(size.responseBytes);
+  // A short request may make every member write long values again. So those count too, and limit how many are under way.
+  const { responseBytes, rewrittenBytes } = size;
+  const waiting = memory.reserve(Math.max(responseBytes, Math.min(responseBytes + rewrittenBytes, memory.maxBytes)));
   if (waiting !== undefined) await waiting;
   const result = await member.propose(command, request, call, raw, new LimitedRequest(request, memory));
   if (memory.wantedBytes > 0) throw RpcError.from(OUTGROWN_ANSWER);

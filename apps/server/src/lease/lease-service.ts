@@ -8,8 +8,6 @@ import {
   KVService,
   type LeaseGrantRequest,
   type LeaseGrantResponse,
-  type LeaseKeepAliveRequest,
-  type LeaseKeepAliveResponse,
   type LeaseRevokeRequest,
   type LeaseRevokeResponse,
   LeaseService,
@@ -17,7 +15,8 @@ import {
   type LeaseTimeToLiveResponse,
   RpcError,
 } from '@understudy/protocol';
-import type { Call, ServiceTableBuilder, TypedStreamHandler } from '@understudy/rpc-server';
+import { runFirstStep } from '@understudy/protocol/internal';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { commands } from '@understudy/state-machine';
 import type { Access } from '../auth/access.js';
 import { checkExecution } from '../dispatch/gates.js';
@@ -26,6 +25,7 @@ import { type AnswerMemory, withAnswerMemory } from '../member/answer-memory.js'
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { FORWARDED_RENEWAL } from './forwarded-renewal.js';
+import { KeepAliveStream } from './keep-alive-stream.js';
 import type { LeaseCheckpoints } from './lease-checkpoints.js';
 import { listLeases } from './lease-list.js';
 import { renewBatch } from './renew-batch.js';
@@ -61,8 +61,8 @@ export function addLeaseService(
     methods.leaseTimeToLive,
     // Its keys may be about to be deleted.
     leadership.before((request, call) =>
-      withAnswerMemory(member.memory, call, (memory) =>
-        member.state.whenWhole((mvcc) => remaining(member, mvcc, request, memory)),
+      withAnswerMemory(member.memory, call, async (memory) =>
+        runFirstStep(call, () => member.state.whenWhole((mvcc) => remaining(member, mvcc, request, memory))),
       ),
     ),
     idempotent,
@@ -79,13 +79,15 @@ export function addLeaseService(
   table.add(methods.leaseLeases, (_request, call) =>
     withAnswerMemory(member.memory, call, async (memory) => {
       await member.readBarrier(call);
-      const { mvcc } = member.state;
-      memory.demand(mvcc.stats().leases * BigInt64Array.BYTES_PER_ELEMENT);
-      return { header: member.header(), leases: listLeases(mvcc.sortedLeaseIds()) };
+      return runFirstStep(call, () => {
+        const { mvcc } = member.state;
+        memory.demand(mvcc.stats().leases * BigInt64Array.BYTES_PER_ELEMENT);
+        return { header: member.header(), leases: listLeases(mvcc.sortedLeaseIds()) };
+      });
     }),
   );
   table.addStream(methods.leaseKeepAlive, (sink, call) => {
-    return new KeepAliveStream(sink, async (request, signal) => {
+    return new KeepAliveStream(sink, call.memory, async (request, signal) => {
       unapplied.refresh();
       if (unapplied.mayForbidRenewal(request.id, call.identity?.user)) await access.catchUp(call);
       await access.demand(methods.leaseKeepAlive, request, call);
@@ -137,57 +139,4 @@ function remaining(
 function randomLeaseId(): bigint {
   const id = randomBytes(8).readBigUInt64BE() >> 1n;
   return id === 0n ? 1n : id;
-}
-
-type KeepAlive = (request: LeaseKeepAliveRequest, signal: AbortSignal) => Promise<LeaseKeepAliveResponse>;
-
-/** Answers are sent in the order of the requests. */
-class KeepAliveStream implements TypedStreamHandler<LeaseKeepAliveRequest> {
-  readonly #sink: { send(message: LeaseKeepAliveResponse): boolean; end(error?: unknown): void };
-  readonly #keepAlive: KeepAlive;
-  /** Aborted when the stream has ended. */
-  readonly #gone = new AbortController();
-  #answers: Promise<void> = Promise.resolve();
-  #closed = false;
-
-  constructor(
-    sink: { send(message: LeaseKeepAliveResponse): boolean; end(error?: unknown): void },
-    keepAlive: KeepAlive,
-  ) {
-    this.#sink = sink;
-    this.#keepAlive = keepAlive;
-  }
-
-  onMessage(request: LeaseKeepAliveRequest): void {
-    const asked = this.#keepAlive(request, this.#gone.signal);
-    // Awaited below, in order; until then a refusal must not count as unhandled.
-    asked.catch(() => undefined);
-    this.#answers = this.#answers.then(async () => {
-      try {
-        const answer = await asked;
-        if (!this.#closed) this.#sink.send(answer);
-      } catch (error) {
-        this.#finish(error);
-      }
-    });
-  }
-
-  onDrain(): void {
-    // Answers are small, and there is one per request, so no back-pressure is needed.
-  }
-
-  onHalfClose(): void {
-    this.#answers = this.#answers.then(() => this.#finish(undefined));
-  }
-
-  onClose(): void {
-    this.#closed = true;
-    this.#gone.abort();
-  }
-
-  #finish(error: unknown): void {
-    if (this.#closed) return;
-    this.onClose();
-    this.#sink.end(error);
-  }
 }

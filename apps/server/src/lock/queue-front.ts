@@ -13,6 +13,13 @@ import type { Task } from '@understudy/protocol/internal';
 const KEPT_SHARE = 1 / 16;
 const MIN_CAPACITY = 1024;
 const KEYS_A_STEP = 100;
+/** A place in a front, beside its key. */
+const PLACE_BYTES = 150;
+
+/** The memory that all fronts of a member share. Without it, a front has only its first entry, and is read more often. */
+export interface FrontMemory {
+  freeBytes: number;
+}
 
 export interface Place {
   /** In latin-1. */
@@ -25,11 +32,14 @@ export class QueueFront {
   /** In the order of the queue. */
   readonly #places = new Map<string, Place>();
   readonly #capacity: number;
+  readonly #memory: FrontMemory;
   /** No entry of the queue is missing. */
   #isWhole = true;
   #firstKey: string | undefined;
 
-  constructor(capacity: number) {
+  /** Call `release` when it is not needed any more. */
+  constructor(capacity: number, memory: FrontMemory) {
+    this.#memory = memory;
     this.#capacity = capacity;
   }
 
@@ -44,8 +54,10 @@ export class QueueFront {
 
   /** Takes the entry that follows all earlier ones. */
   append(kv: KeyValue): void {
-    this.#isWhole &&= this.#places.size < this.#capacity;
+    const { size } = this.#places;
+    this.#isWhole &&= size === 0 || (size < this.#capacity && this.#memory.freeBytes > 0);
     if (!this.#isWhole) return;
+    this.#memory.freeBytes -= PLACE_BYTES + kv.key.length;
     const place = placeOf(kv);
     this.#places.set(place.key, place);
     this.#firstKey ??= place.key;
@@ -66,8 +78,13 @@ export class QueueFront {
     for (const kv of [...created.values()].sort((a, b) => Buffer.compare(a.key, b.key))) this.append(kv);
   }
 
+  release(): void {
+    for (const key of this.#places.keys()) this.#memory.freeBytes += PLACE_BYTES + key.length;
+    this.#places.clear();
+  }
+
   #delete(key: string): void {
-    this.#places.delete(key);
+    if (this.#places.delete(key)) this.#memory.freeBytes += PLACE_BYTES + key.length;
     if (key === this.#firstKey) this.#firstKey = this.#places.keys().next().value;
   }
 }
@@ -93,6 +110,7 @@ export function* readFront(
   mvcc: Mvcc,
   name: Uint8Array,
   revision: number,
+  memory: FrontMemory,
   isObsolete: () => boolean,
 ): Task<QueueFront | null> {
   function* read(fields: Partial<RangeRequest>, visit: (kv: KeyValue) => void): Task<number | null> {
@@ -115,7 +133,13 @@ export function* readFront(
   const count = yield* read({ countOnly: true }, () => {});
   if (count === null) return null;
   const capacity = Math.max(MIN_CAPACITY, Math.ceil(count * KEPT_SHARE));
-  const front = new QueueFront(capacity);
+  const front = new QueueFront(capacity, memory);
   const first = { sortTarget: SortTarget.CREATE, sortOrder: SortOrder.ASCEND, limit: capacity + 1, keysOnly: true };
-  return (yield* read(first, (kv) => front.append(kv))) === null ? null : front;
+  let isRead = false;
+  try {
+    isRead = (yield* read(first, (kv) => front.append(kv))) !== null;
+    return isRead ? front : null;
+  } finally {
+    if (!isRead) front.release();
+  }
 }

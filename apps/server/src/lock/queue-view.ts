@@ -8,7 +8,7 @@ import { isDamagedRecord, type KeyValue, type Mvcc, type Watch, type WatchBatch 
 import { RangeRequest } from '@understudy/protocol';
 import { runTask, type Task } from '@understudy/protocol/internal';
 import { errorForReason } from '../member/errors.js';
-import { keyOf, type Place, prefixOf, type QueueFront, readFront } from './queue-front.js';
+import { type FrontMemory, keyOf, type Place, prefixOf, type QueueFront, readFront } from './queue-front.js';
 
 /** More events than this would take too long for one turn. The front is read again in their place, in steps. */
 const MAX_EVENTS = 4096;
@@ -32,6 +32,7 @@ export interface Head {
 interface ViewDeps {
   /** A snapshot replaces `mvcc`, and moves the watches to the new one. */
   readonly state: { readonly mvcc: Mvcc };
+  readonly memory: FrontMemory;
 }
 
 /** The views of a member. A view exists while a call uses it. */
@@ -73,6 +74,7 @@ export class QueueView {
   #failure: { readonly error: unknown } | null = null;
   /** Null while the front is read. */
   #watch: Watch | null = null;
+  #front: QueueFront | null = null;
   /** `head` is known to be true up to this revision. */
   #revision = 0;
   /** Settles when the front is read. */
@@ -149,6 +151,7 @@ export class QueueView {
   async #follow(revision: number): Promise<void> {
     this.#watch?.cancel();
     this.#watch = null;
+    this.#front?.release();
     // The caller may be a sink, which runs while the state sends its events.
     await Promise.resolve();
     for (let from = revision; !this.#isEnded; from = 0) {
@@ -163,11 +166,13 @@ export class QueueView {
 
   /** False if the front cannot be read at that revision. */
   *#begin(wanted: number): Task<boolean> {
-    const { state } = this.#deps;
+    const { state, memory } = this.#deps;
     const { mvcc } = state;
     const revision = wanted > 0 ? wanted : mvcc.revision;
-    const front = yield* readFront(mvcc, this.name, revision, () => this.#isEnded || state.mvcc !== mvcc);
+    const front = yield* readFront(mvcc, this.name, revision, memory, () => this.#isEnded || state.mvcc !== mvcc);
+    if (this.#isEnded) front?.release();
     if (front === null || this.#isEnded) return false;
+    this.#front = front;
     const opened = mvcc.watch(
       { ...prefixOf(this.name), startRevision: revision + 1, prevKv: false, noPut: false, noDelete: false },
       {
@@ -226,6 +231,7 @@ export class QueueView {
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#watch?.cancel();
+    this.#front?.release();
     this.#onEnd();
   }
 }

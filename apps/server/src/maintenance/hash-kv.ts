@@ -3,7 +3,7 @@
  * members.
  */
 import { type HashKVRequest, type HashKVResponse, MaintenanceService } from '@understudy/protocol';
-import { runTask, type Task } from '@understudy/protocol/internal';
+import { type Requester, runTask, type Task } from '@understudy/protocol/internal';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
@@ -17,9 +17,9 @@ const MAX_STEP_MS = 5;
 const ANSWER_TIMEOUT_MS = 30_000;
 
 /** Computes the hash for clients. The hash of a revision stays the same when that revision is compacted, as in etcd. */
-export function lastingHashKv(member: Member, { revision }: HashKVRequest): Promise<HashKVResponse> {
+export function lastingHashKv(member: Member, { revision }: HashKVRequest, caller: Requester): Promise<HashKVResponse> {
   return runTask(
-    {},
+    caller,
     hash(member, () => member.state.mvcc.openLastingHash(revision)),
   );
 }

@@ -55,7 +55,7 @@ export function addMaintenanceService(
   table.add(methods.moveLeader, transfer);
   table.add(transferLeadership, peers.add(transferLeadership, transfer));
   table.add(methods.hash, () => timed(member.metrics.works.hash, () => hash(member)));
-  table.add(methods.hashKV, (request) => lastingHashKv(member, request));
+  table.add(methods.hashKV, (request, call) => lastingHashKv(member, request, call));
   peers.serve(methods.hashKV, (request) => hashKv(member, request));
 }
 

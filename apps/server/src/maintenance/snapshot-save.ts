@@ -26,6 +26,8 @@ import { STORAGE_VERSION } from '../version.js';
 const BLOB_BYTES = 64 * 1024;
 /** The size of the hash at the end of a file, and of the rest of its last block. */
 const END_BYTES = 32;
+/** What an export holds in memory: a batch of records, and their chunk of the file. */
+const EXPORT_BYTES = 4 * 1024 * 1024;
 /** The export keeps deleted values on disk, so a client that stops reading loses it. */
 const MAX_STALL_MS = 60_000;
 
@@ -37,8 +39,10 @@ const { rescue } = IntegrityService.methods;
 export function addSnapshotService(table: ServiceTableBuilder, deps: AuthDeps): void {
   const { member, access } = deps;
   // The sent state may be newer than the permission check when the stream was opened.
-  const send = (stream: SnapshotStream, call: Call): Promise<void> =>
-    timed(member.metrics.works.snapshot, () => save(member, stream, () => access.demand(snapshot, {}, call)));
+  const send = async (stream: SnapshotStream, call: Call): Promise<void> => {
+    await call.memory?.wait(EXPORT_BYTES);
+    await timed(member.metrics.works.snapshot, () => save(member, stream, () => access.demand(snapshot, {}, call)));
+  };
   table.addStream(
     snapshot,
     (sink, call) =>

@@ -2,7 +2,7 @@
  * The watch streams of a reader. A client cannot tell a quiet key from a reader that is cut off or far behind, so the
  * streams are refused and ended while the reader's data may be too old. One check serves all of them.
  */
-import { etcdErrors, RpcError, StatusCode } from '@understudy/protocol';
+import { etcdErrors, RpcError, StatusCode, WatchService } from '@understudy/protocol';
 import type { Call, StreamHandler, StreamSink } from '@understudy/rpc-server';
 import { DeferredStream } from '../dispatch/deferred-stream.js';
 import { leaderlessAfterMs } from '../dispatch/leader-required.js';
@@ -25,7 +25,7 @@ export function readerWatches(member: Member): (sink: StreamSink, call: Call, op
       ? RpcError.from(etcdErrors.noLeader)
       : tooOld(limitMs),
   );
-  return (sink, call, opener) => (call.requireLeader === true ? led : plain).open(sink, opener);
+  return (sink, call, opener) => (call.requireLeader === true ? led : plain).open(sink, call, opener);
 }
 
 function tooOld(limitMs: number): RpcError {
@@ -50,12 +50,12 @@ class FreshStreams {
     this.#intervalMs = Math.max(MIN_INTERVAL_MS, Math.min(this.#limitMs / 2, electionTimeoutMs));
   }
 
-  open(sink: StreamSink, opener: Opener): StreamHandler {
+  open(sink: StreamSink, call: Call, opener: Opener): StreamHandler {
     const opening = this.#member.staleness.isWithin(this.#limitMs).then((isFresh) => {
       if (!isFresh) throw this.#refusal();
       return this.#track(sink, opener);
     });
-    return new DeferredStream(sink, opening);
+    return new DeferredStream({ method: WatchService.methods.watch, sink, call }, opening);
   }
 
   #track(sink: StreamSink, opener: Opener): StreamHandler {

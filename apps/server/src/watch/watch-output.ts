@@ -3,7 +3,7 @@
  * nothing waits, and only with memory from the process's budget. Refused events stay in the state's history.
  */
 import type { LongRevision, WatchBatch } from '@understudy/mvcc';
-import { etcdErrors, RpcError, type WatchResponse } from '@understudy/protocol';
+import type { RpcError, WatchResponse } from '@understudy/protocol';
 import { runStep, runTask } from '@understudy/protocol/internal';
 import { type Call, type Streamable, toRpcError } from '@understudy/rpc-server';
 import type { Member } from '../member/member.js';
@@ -11,8 +11,8 @@ import { LongEvents, PIECE_BYTES } from './long-events.js';
 import { answerOf, type WatchAnswers, type WatchId } from './watch-answers.js';
 import { memoryOf } from './watch-fragments.js';
 
-/** Answers that may wait for the connection; only a client that sends requests without reading reaches this limit. */
-const MAX_BACKLOG = 100_000;
+/** An answer in the backlog, without its events. Only a client that sends requests without reading has many there. */
+const ANSWER_BYTES = 300;
 
 export interface WatchOutputDeps {
   readonly member: Member;
@@ -140,14 +140,14 @@ export class WatchOutput {
     }
     this.#backlog.push(answer);
     if ('events' in answer) this.#deps.member.metrics.counts.pendingEvents += answer.events.length;
-    if (this.#backlog.length - this.#head > MAX_BACKLOG)
-      this.#deps.onFailure(RpcError.from(etcdErrors.tooManyRequests));
+    this.#deps.call.memory?.queue(ANSWER_BYTES);
   }
 
   #dequeue(): WatchResponse | LongAnswer | null {
     const answer = this.#backlog[this.#head] ?? null;
     if (answer === null) return null;
     this.#backlog[this.#head++] = null;
+    this.#deps.call.memory?.queue(-ANSWER_BYTES);
     if (this.#head === this.#backlog.length) [this.#backlog, this.#head] = [[], 0];
     if ('events' in answer) this.#deps.member.metrics.counts.pendingEvents -= answer.events.length;
     return answer;

@@ -33,6 +33,7 @@ import { WatchOutput } from './watch-output.js';
 const PROGRESS_RETRY_MS = 100;
 /** The memory of a watch, beside its range. That is kept as it came, and again as text. */
 const WATCH_BYTES = 1200;
+const FILTER_BYTES = 16;
 /** The watch id on an answer that is about no single watch. */
 const NO_WATCH = -1;
 /** An empty key in a watch means the first key there can be. */
@@ -310,8 +311,8 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   }
 }
 
-function bytesOf({ key, rangeEnd }: WatchCreateRequest): number {
-  return WATCH_BYTES + 2 * (key.length + rangeEnd.length);
+function bytesOf({ key, rangeEnd, filters }: WatchCreateRequest): number {
+  return WATCH_BYTES + 2 * (key.length + rangeEnd.length) + FILTER_BYTES * filters.length;
 }
 
 /** Formats an error as gRPC for Go does, which is what etcd's clients look for. */

@@ -150,3 +150,13 @@ it('a member at which nobody waits builds no answer', () => {
   const result = apply(commands.deleteRange, { ...all, prevKv: true }, undefined, false);
   expect(result).toMatchObject({ ok: true, deleted: 10, prevKvs: [] });
 });
+
+it('a put that keeps a stored value waits until the budget has memory for that value', async () => {
+  const [memory, { revision }] = [new TestMemory(MIB, 10 * KIB), state.mvcc];
+  const answer = call(put, { ...one, ignoreValue: true }, memory);
+  await waitUntil('it waits', () => memory.waiting.size > 0);
+  expect(state.mvcc.revision).toBe(revision);
+  memory.setFree(MIB);
+  await answer;
+  expect([memory.heldBytes, state.mvcc.revision]).toEqual([0, revision + 1]);
+});

@@ -52,7 +52,7 @@ async function impatient(id: string, failure: () => RpcStatus | undefined): Prom
   const { dispatcher, member } = lone.services;
   const queue = new LockQueue({
     member,
-    views: new QueueViews(member),
+    views: new QueueViews({ state: member.state, memory: { freeBytes: 1e9 } }),
     txn: async (request, context) => {
       const failed = failure();
       if (failed !== undefined) throw failed instanceof RpcError ? failed : RpcError.from(failed);

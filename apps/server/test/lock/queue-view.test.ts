@@ -47,7 +47,7 @@ test('the heads of a view are those that a sorted range finds at each revision',
   const property = fc.asyncProperty(history, fc.nat(10), async (revisions, before) => {
     const mvcc = await openState();
     for (const success of revisions.slice(0, before)) mvcc.txn(TxnRequest.create({ success }));
-    const view = new QueueViews({ state: { mvcc } }).open(name);
+    const view = new QueueViews({ state: { mvcc }, memory: { freeBytes: 1e9 } }).open(name);
     let head = await present(view, mvcc);
     for (const success of revisions.slice(before)) mvcc.txn(TxnRequest.create({ success }));
     await present(view, mvcc);
@@ -66,7 +66,7 @@ test('the heads of a view are those that a sorted range finds at each revision',
 test('20,000 entries come first in turn, and each costs a constant number of visits', async () => {
   const mvcc = await openState();
   const walked = countWalkedKeys(mvcc);
-  const view = new QueueViews({ state: { mvcc } }).open(name);
+  const view = new QueueViews({ state: { mvcc }, memory: { freeBytes: 1e9 } }).open(name);
   const start = await present(view, mvcc);
   const all = ids(20_000);
   for (const id of all) write(mvcc, put(id));
@@ -85,7 +85,7 @@ test.each([
   ['too large for a batch', 100_000],
 ])('one revision that deletes very many entries makes one head, if its events are %s', async (_, maxGatheredBytes) => {
   const { mvcc } = await openMemoryMvcc({ maxGatheredBytes });
-  const view = new QueueViews({ state: { mvcc } }).open(name);
+  const view = new QueueViews({ state: { mvcc }, memory: { freeBytes: 1e9 } }).open(name);
   const start = await present(view, mvcc);
   for (const id of ids(6000)) write(mvcc, put(id));
   const most = DeleteRangeRequest.create({ key: Buffer.from('q/0'), rangeEnd: Buffer.from('q/9') });
@@ -107,7 +107,7 @@ test.each([
   for (const id of ids(5)) write(next, remove(id));
   if (isCompacted) next.compact(next.revision);
   const state = { mvcc: old };
-  const view = new QueueViews({ state }).open(name);
+  const view = new QueueViews({ state, memory: { freeBytes: 1e9 } }).open(name);
   if (isRead) await present(view, old);
   else while (old.stats().readers === 0) await Promise.resolve();
   const woken: number[] = [];
@@ -119,4 +119,21 @@ test.each([
   expect(woken).toEqual([5]);
   view.close();
   for (const mvcc of [old, next]) expect(mvcc.stats()).toMatchObject({ watches: 0, readers: 0 });
+});
+
+test('a view without memory for its front still finds each head, and returns what it has taken', async () => {
+  const mvcc = await openState();
+  const memory = { freeBytes: 1000 };
+  const all = ids(50);
+  for (const id of all) write(mvcc, put(id));
+  const view = new QueueViews({ state: { mvcc }, memory }).open(name);
+  const start = await present(view, mvcc);
+  expect(Math.abs(memory.freeBytes)).toBeLessThan(200);
+  for (const id of all.slice(0, 30)) {
+    write(mvcc, remove(id));
+    await present(view, mvcc);
+  }
+  expect(keysAfter(start)).toEqual(all.slice(1, 31).map((id) => `q/${id}`));
+  view.close();
+  expect(memory.freeBytes).toBe(1000);
 });
