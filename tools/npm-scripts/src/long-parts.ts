@@ -42,6 +42,7 @@ const PARTS = {
     about: 'real processes under kills, power cuts, damage and full disks',
     paths: /\/e2e\/(damage|corruption|power-cut|.*-kills|killed-|member-faults|hostile-|small-|values\/)/,
   },
+  extremes: { about: 'extreme requests at members with 512 MiB and a full store', paths: /\/e2e\/extremes\// },
   backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
   migrations: { about: 'migrations from a running etcd', paths: /\/e2e\/migrate/ },
   hosts: {

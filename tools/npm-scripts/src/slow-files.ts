@@ -37,6 +37,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/e2e/members-differ.test.ts',
   'apps/server/test/e2e/descriptors.test.ts',
   'apps/server/test/e2e/disk-full.test.ts',
+  'apps/server/test/e2e/extremes/extremes.test.ts',
   'apps/server/test/e2e/failed-sync.test.ts',
   'apps/server/test/e2e/first-start.test.ts',
   'apps/server/test/e2e/initial-root.test.ts',

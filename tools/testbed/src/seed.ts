@@ -13,8 +13,8 @@ export function testSeed(): number {
 }
 
 /** A replacement for `Math.random` whose sequence depends only on the seed. */
-export function seededRandom(): () => number {
-  let state = Buffer.from(String(testSeed()));
+export function seededRandom(seed = testSeed()): () => number {
+  let state = Buffer.from(String(seed));
   return () => {
     state = createHash('sha256').update(state).digest();
     return state.readUInt32BE() / 2 ** 32;
