@@ -163,7 +163,7 @@ export class Calls<State extends ReplicaState> {
     const attempt = async (leftMs: number): Promise<IdentifiedAnswer> => {
       const mode = this.#deps.mode();
       const after = inDoubtAfter ?? Math.max(this.#answeredIndex, knownIndex(mode));
-      const header: CommandHeader = { id, after, name, auto };
+      const header: CommandHeader = { id, after, name, auto, time: name === undefined ? undefined : Date.now() };
       const entry = encodeIdentified(header, command);
       const timeoutMs = Math.min(leftMs, this.#defaultTimeoutMs);
       let here: Promise<IdentifiedAnswer | null> | null = null;

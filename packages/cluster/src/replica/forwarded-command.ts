@@ -15,5 +15,5 @@ export function admitForwarded(entry: Uint8Array): Uint8Array {
   } catch (cause) {
     throw invalidArgument('input', `must be plain data of at most ${MAX_DEPTH} levels: ${String(cause)}`);
   }
-  return encodeIdentified(header, encodeCommand(...command));
+  return encodeIdentified({ ...header, time: Date.now() }, encodeCommand(...command));
 }

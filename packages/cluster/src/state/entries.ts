@@ -39,9 +39,8 @@ export function encodeEntry(kind: number, request: Uint8Array): Uint8Array {
   return entry;
 }
 
-/** A typed command without a time gets the present one. */
 export function encodeIdentified(header: CommandHeader, command: Uint8Array): Uint8Array {
-  const json = JSON.stringify(header.name === undefined ? header : { ...header, time: header.time ?? Date.now() });
+  const json = JSON.stringify(header);
   const length = Buffer.byteLength(json);
   const entry = Buffer.allocUnsafe(LENGTH_BYTES + length + command.length + 1);
   entry.write(json, entry.writeUInt16LE(length));

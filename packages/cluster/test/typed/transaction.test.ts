@@ -151,13 +151,13 @@ it('a command visits only what it touches, also when it deletes or shifts', () =
   const take = (id: number) =>
     run(({ map, dictionary, queue }) => [map.delete(id), delete dictionary[`k${id}`], queue.push(queue.shift()!)]);
   take(0);
-  const listings = [vi.spyOn(state.data.map, 'keys'), vi.spyOn(Object, 'keys'), vi.spyOn(Reflect, 'set')];
+  const listings = [vi.spyOn(state.data.map, 'keys'), vi.spyOn(Object, 'keys'), vi.spyOn(Object, 'hasOwn')];
   onTestFinished(() => void vi.restoreAllMocks());
   for (let id = 1; id <= 100; id++) take(id);
-  const [ofMap, ofObjects, writes] = listings.map(({ mock }) => [...mock.calls] as unknown[][]);
+  const [ofMap, ofObjects, visits] = listings.map(({ mock }) => [...mock.calls] as unknown[][]);
   expect(ofMap).toEqual([]);
   expect(ofObjects?.filter(([object]) => object === state.data.dictionary)).toEqual([]);
-  expect(writes?.length).toBeLessThan(1000);
+  expect(visits?.length).toBeLessThan(1000);
 });
 
 describe('a large typed array', () => {

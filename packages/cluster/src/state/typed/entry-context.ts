@@ -51,9 +51,19 @@ interface Copier {
   copy<Value>(value: Value): Value;
 }
 
+/** The globals that are replaced while a command runs. */
+interface Globals {
+  readonly Date: DateConstructor;
+  readonly dateConstructor: object;
+  readonly now: () => number;
+  readonly random: () => number;
+  readonly clone: typeof structuredClone;
+  readonly writeValue: Serializer['writeValue'];
+}
+
 /** The innermost call of `runInContext`; null outside one. */
 let active: { readonly context: CommandContext; readonly copier: Copier } | null = null;
-let cachedDate: { readonly real: DateConstructor; readonly fixed: DateConstructor } | null = null;
+let cached: { readonly real: Globals; readonly replaced: Globals } | null = null;
 
 /**
  * Runs `work` with the time and the random numbers of the entry. V8 clones no view, so `structuredClone` and
@@ -61,45 +71,69 @@ let cachedDate: { readonly real: DateConstructor; readonly fixed: DateConstructo
  */
 export function runInContext<Value>(context: CommandContext, copier: Copier, work: () => Value): Value {
   const outer = active;
-  const { Date: RealDate, structuredClone: clone } = globalThis;
-  const { now } = RealDate;
-  const { random } = Math;
-  const { writeValue } = Serializer.prototype;
-  const owner = RealDate.prototype.constructor;
-  const FixedDate = fixedDateOf(RealDate);
+  // A test's fake timers may replace a global at any time.
+  if (cached === null || !areInstalled(cached.real)) {
+    const real = installedGlobals();
+    cached = { real, replaced: replacementsOf(real) };
+  }
+  const { real, replaced } = cached;
   active = { context, copier };
-  // A module that the command loads may keep these functions, so they act like the real ones afterwards.
-  RealDate.now = () => (active === null ? now() : active.context.time);
-  Math.random = () => (active === null ? random() : active.context.random());
-  globalThis.Date = FixedDate;
-  RealDate.prototype.constructor = FixedDate;
-  globalThis.structuredClone = (value, options) => clone(active === null ? value : active.copier.copy(value), options);
-  Serializer.prototype.writeValue = function (value) {
-    return writeValue.call(this, copier.copy(value));
-  };
+  install(replaced, real.Date);
   try {
     return work();
   } finally {
     active = outer;
-    RealDate.now = now;
-    Math.random = random;
-    globalThis.Date = RealDate;
-    RealDate.prototype.constructor = owner;
-    globalThis.structuredClone = clone;
-    Serializer.prototype.writeValue = writeValue;
+    install(real, real.Date);
   }
 }
 
-/** A test's fake timers may replace `Date` at any time. */
-function fixedDateOf(real: DateConstructor): DateConstructor {
-  if (cachedDate?.real !== real) {
-    const present = (): unknown[] => (active === null ? [] : [active.context.time]);
-    const fixed: DateConstructor = new Proxy(real, {
-      apply: () => String(Reflect.construct(real, present())),
-      construct: (_real, parameters, target) =>
-        Reflect.construct(real, parameters.length === 0 ? present() : parameters, target === fixed ? real : target),
-    });
-    cachedDate = { real, fixed };
-  }
-  return cachedDate.fixed;
+function installedGlobals(): Globals {
+  const { writeValue } = Serializer.prototype;
+  const dateConstructor = Date.prototype.constructor;
+  return { Date, dateConstructor, now: Date.now, random: Math.random, clone: structuredClone, writeValue };
+}
+
+function areInstalled(globals: Globals): boolean {
+  return (
+    globals.Date === Date &&
+    globals.now === Date.now &&
+    globals.random === Math.random &&
+    globals.clone === structuredClone &&
+    globals.writeValue === Serializer.prototype.writeValue
+  );
+}
+
+function install(globals: Globals, realDate: DateConstructor): void {
+  globalThis.Date = globals.Date;
+  realDate.prototype.constructor = globals.dateConstructor as DateConstructor;
+  realDate.now = globals.now;
+  Math.random = globals.random;
+  globalThis.structuredClone = globals.clone;
+  Serializer.prototype.writeValue = globals.writeValue;
+}
+
+/** A module that a command loads may keep these, so they act like the real ones outside a command. */
+function replacementsOf(real: Globals): Globals {
+  const { now, random, clone, writeValue } = real;
+  const present = (): unknown[] => (active === null ? [] : [active.context.time]);
+  const copy = <Value>(value: Value): Value => (active === null ? value : active.copier.copy(value));
+  const date: DateConstructor = new Proxy(real.Date, {
+    apply: (target) => String(Reflect.construct(target, present())),
+    construct: (target, parameters, subclass) =>
+      Reflect.construct(
+        target,
+        parameters.length === 0 ? present() : parameters,
+        subclass === date ? target : subclass,
+      ),
+  });
+  return {
+    Date: date,
+    dateConstructor: date,
+    now: () => (active === null ? now() : active.context.time),
+    random: () => (active === null ? random() : active.context.random()),
+    clone: (value, options) => clone(copy(value), options),
+    writeValue(this: Serializer, value) {
+      return writeValue.call(this, copy(value));
+    },
+  };
 }

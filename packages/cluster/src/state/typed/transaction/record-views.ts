@@ -111,10 +111,11 @@ class RecordHandler<Stored extends Fields = Fields> implements ProxyHandler<obje
       const former = stored[key];
       if (Object.is(former, value)) return;
       recorder.beforeChange(() => setField(stored, key, former));
-    } else {
-      recorder.beforeChange(() => Reflect.deleteProperty(stored, key));
-      KeyOrder.onInsert(stored, key);
+      (stored as Fields)[key] = value;
+      return;
     }
+    recorder.beforeChange(() => Reflect.deleteProperty(stored, key));
+    KeyOrder.onInsert(stored, key);
     if (!setField(stored, key, value)) throw new TypeError(`cannot set ${String(key)}, since the object is frozen`);
   }
 }

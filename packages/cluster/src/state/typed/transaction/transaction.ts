@@ -27,24 +27,29 @@ import { type Recorder, storedBehind } from './view.js';
 type Undo = () => unknown;
 
 export class Transaction<Data extends object> implements Recorder {
+  /** Must stay alive: see CONTRIBUTING.md. */
+  static readonly shape = new Transaction({}, 'real');
   /**
    * How the command gets large typed arrays: the `real` ones, or `views`. Those become `viewed` with the first one, and
    * `needed` if a view was not enough, which makes the commit fail.
    */
   bytes: 'real' | 'views' | 'viewed' | 'needed';
   readonly #data: Data;
+  /** The view of `#data`. */
+  readonly state: Data;
+  // Most commands need few of these collections, so each is created at its first use.
   /** By the stored form. */
-  readonly #visible = new Map<object, object>();
+  #visible: Map<object, object> | undefined;
   /** The stored form of each visible object that is not a view. */
-  readonly #stored = new Map<object, object>();
+  #stored: Map<object, object> | undefined;
   /** The objects whose shells `commit` fills. */
-  readonly #newObjects: object[] = [];
+  #newObjects: object[] | undefined;
   /** The stored errors that the command could give a field, which a save would lose. */
-  readonly #errors: object[] = [];
+  #errors: object[] | undefined;
+  /** The collections from which a key was deleted. */
+  #shrunk: Set<Keyed> | undefined;
   /** The oldest first. */
   readonly #undos: Undo[] = [];
-  /** The collections from which a key was deleted. */
-  #shrunk: Set<Keyed> | null = null;
   /** The first value that the state must not keep. */
   #refused: { readonly value: unknown; readonly finding: Finding } | null = null;
   #isOpen = true;
@@ -52,14 +57,13 @@ export class Transaction<Data extends object> implements Recorder {
   constructor(data: Data, bytes: 'real' | 'views') {
     this.bytes = bytes;
     this.#data = data;
-  }
-
-  get state(): Data {
-    return this.toVisible(this.#data) as Data;
+    this.state = this.#reveal(data) as Data;
   }
 
   toVisible(stored: unknown): unknown {
     if (typeof stored !== 'object' || stored === null) return stored;
+    if (stored === this.#data) return this.state;
+    this.#visible ??= new Map();
     let visible = this.#visible.get(stored);
     if (visible === undefined) {
       visible = this.#reveal(stored);
@@ -71,18 +75,18 @@ export class Transaction<Data extends object> implements Recorder {
   toStored(visible: unknown): unknown {
     if (typeof visible === 'function' || typeof visible === 'symbol') this.refuse(visible, examine(visible) as Finding);
     if (typeof visible !== 'object' || visible === null) return visible;
-    const known = storedBehind(visible) ?? this.#stored.get(visible);
+    const known = storedBehind(visible) ?? this.#stored?.get(visible);
     if (known !== undefined) return known;
     const shell = shellOf(visible);
-    this.#stored.set(visible, shell);
-    this.#visible.set(shell, visible);
+    this.#pair(shell, visible);
+    this.#newObjects ??= [];
     this.#newObjects.push(visible);
     return shell;
   }
 
   toKey(visible: unknown): unknown {
     if (typeof visible !== 'object' || visible === null) return visible;
-    return storedBehind(visible) ?? this.#stored.get(visible) ?? visible;
+    return storedBehind(visible) ?? this.#stored?.get(visible) ?? visible;
   }
 
   beforeChange(undo: Undo): void {
@@ -107,26 +111,17 @@ export class Transaction<Data extends object> implements Recorder {
   copy<Value>(visible: Value): Value {
     return copyValue(visible, (part) => {
       const stored = storedBehind(part) ?? part;
-      const seen = this.#visible.get(stored);
-      return seen !== undefined && this.#stored.has(seen) ? seen : stored;
+      const seen = this.#visible?.get(stored);
+      return seen !== undefined && this.#stored?.has(seen) ? seen : stored;
     });
   }
 
   /** Returns the result without views. Throws a TypeError if a new value is not plain data; `rollBack` must follow. */
   commit(result: unknown): unknown {
-    const isView = typeof result === 'object' && result !== null && storedBehind(result) !== undefined;
-    const detached = isView ? storedBehind(result) : this.copy(result);
-    // Filling a shell adds the new objects in it to the list, so no depth overflows the stack.
-    for (const object of this.#newObjects) {
-      const shell = this.#stored.get(object) as object;
-      const finding = examine(object);
-      if (finding !== null && isHarmful(finding)) this.refuse(shell, finding);
-      else fillShell(shell, object, this);
-    }
-    for (const error of this.#errors) {
-      const finding = examine(error);
-      if (finding !== null) this.refuse(error, finding);
-    }
+    const detached =
+      typeof result === 'object' && result !== null ? (storedBehind(result) ?? this.copy(result)) : result;
+    if (this.#newObjects !== undefined) this.#fillShells(this.#newObjects);
+    if (this.#errors !== undefined) this.#checkErrors(this.#errors);
     if (this.#refused !== null)
       throw new TypeError(sentenceOf(this.#pathOf(this.#refused.value), this.#refused.finding));
     // The command may have caught the error.
@@ -143,6 +138,30 @@ export class Transaction<Data extends object> implements Recorder {
     return hasChanged;
   }
 
+  /** Filling a shell adds the new objects in it to the list, so no depth overflows the stack. */
+  #fillShells(newObjects: readonly object[]): void {
+    for (const object of newObjects) {
+      const shell = this.toKey(object) as object;
+      const finding = examine(object);
+      if (finding !== null && isHarmful(finding)) this.refuse(shell, finding);
+      else fillShell(shell, object, this);
+    }
+  }
+
+  #checkErrors(errors: readonly object[]): void {
+    for (const error of errors) {
+      const finding = examine(error);
+      if (finding !== null) this.refuse(error, finding);
+    }
+  }
+
+  #pair(stored: object, visible: object): void {
+    this.#stored ??= new Map();
+    this.#stored.set(visible, stored);
+    this.#visible ??= new Map();
+    this.#visible.set(stored, visible);
+  }
+
   #reveal(stored: object): object {
     if (Object.getPrototypeOf(stored) === Object.prototype) return recordView(this, stored);
     if (Array.isArray(stored)) return arrayView(this, stored);
@@ -153,9 +172,12 @@ export class Transaction<Data extends object> implements Recorder {
       return bytesView(this, stored as Uint8Array, () => this.#needBytes());
     }
     if (!isLeaf(stored)) return recordView(this, stored);
-    this.#stored.set(stored, stored);
+    this.#pair(stored, stored);
     this.#undos.push(saveLeaf(stored));
-    if (types.isNativeError(stored) && examine(stored) === null) this.#errors.push(stored);
+    if (types.isNativeError(stored) && examine(stored) === null) {
+      this.#errors ??= [];
+      this.#errors.push(stored);
+    }
     return stored;
   }
 
