@@ -3,19 +3,16 @@
  * goes through the heads of the view of its queue, and reads each value when it sends it.
  */
 import { etcdErrors, type LeaderRequest, type LeaderResponse, RpcError } from '@understudy/protocol';
-import { MEMORY_REFUSAL, runFirstStep } from '@understudy/protocol/internal';
+import { runFirstStep } from '@understudy/protocol/internal';
 import type { Call, TypedStreamHandler } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { OngoingRead } from '../auth/ongoing-read.js';
 import type { Member } from '../member/member.js';
 import { type Place, prefixOf } from './queue-front.js';
-import type { QueueView, QueueViews } from './queue-view.js';
+import { keepQueueUser, type QueueView, type QueueViews } from './queue-view.js';
 
 /** So many unsent heads stay in memory for an observer. One that is further behind continues from history. */
 const MAX_UNSENT = { whileSending: 16_384, whileWaiting: 256 };
-/** An observer may have a view of its own. The view, its watch and the check of permissions each copy the name. */
-const OBSERVER_BYTES = 4000;
-const NAME_COPIES = 10;
 
 export interface LeaderObserverDeps {
   readonly member: Member;
@@ -62,7 +59,7 @@ export class LeaderObserver implements TypedStreamHandler<LeaderRequest> {
   async #observe(request: LeaderRequest): Promise<void> {
     const { member, views, access, call } = this.#deps;
     const { name } = request;
-    if (call.memory?.keep(OBSERVER_BYTES + NAME_COPIES * name.length) === false) throw RpcError.from(MEMORY_REFUSAL);
+    keepQueueUser(call, name);
     await member.readBarrier({ raw: null, timeoutMs: undefined });
     if (this.#closed) return;
     this.#deps.permitted(request);

@@ -25,7 +25,7 @@ import { type Call, startDeadline } from '@understudy/rpc-server';
 import { isOwnStop } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { keyOf, prefixOf } from './queue-front.js';
-import type { QueueView, QueueViews } from './queue-view.js';
+import { keepQueueUser, type QueueView, type QueueViews } from './queue-view.js';
 
 /** The TTL of the lease that the server grants if the caller has none, as in etcd. */
 const OWN_LEASE_SECONDS = 60;
@@ -68,6 +68,7 @@ export class LockQueue {
    */
   async join(name: Uint8Array, lease: bigint, value: Uint8Array | null, call: Call): Promise<QueueEntry> {
     const { txn } = this.#deps;
+    keepQueueUser(call, name);
     const held = lease === 0n ? await this.#ownLease(call) : lease;
     const key = Buffer.concat([name, Buffer.from(`/${held.toString(16)}`)]);
     const put = PutRequest.create({ key, value: value ?? NO_BYTES, lease: held, prevKv: true });

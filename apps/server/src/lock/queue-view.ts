@@ -5,8 +5,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDamagedRecord, type KeyValue, type Mvcc, type Watch, type WatchBatch } from '@understudy/mvcc';
-import { RangeRequest } from '@understudy/protocol';
-import { runTask, type Task } from '@understudy/protocol/internal';
+import { RangeRequest, RpcError } from '@understudy/protocol';
+import { MEMORY_REFUSAL, runTask, type Task } from '@understudy/protocol/internal';
+import type { Call } from '@understudy/rpc-server';
 import { errorForReason } from '../member/errors.js';
 import { type FrontMemory, keyOf, type Place, prefixOf, type QueueFront, readFront } from './queue-front.js';
 
@@ -16,6 +17,9 @@ const MAX_EVENTS = 4096;
 const REREAD_MS = 50;
 /** How often `headSince` checks a view that is behind: a watch that catches up without an event gives no sign. */
 const CATCH_UP_POLL_MS = 2;
+const USER_BYTES = 2000;
+/** The key, the view, their watches and the check of permissions each copy the name. */
+const NAME_COPIES = 10;
 
 /** The state of the first entry from one revision on. The heads of a view make a list, in which each observer has its position. */
 export interface Head {
@@ -33,6 +37,11 @@ interface ViewDeps {
   /** A snapshot replaces `mvcc`, and moves the watches to the new one. */
   readonly state: { readonly mvcc: Mvcc };
   readonly memory: FrontMemory;
+}
+
+/** Counts a call that waits in a queue or observes it, and that may have a view of its own. Throws an RpcError if it does not fit. */
+export function keepQueueUser({ memory }: Pick<Call, 'memory'>, name: Uint8Array): void {
+  if (memory?.keep(USER_BYTES + NAME_COPIES * name.length) === false) throw RpcError.from(MEMORY_REFUSAL);
 }
 
 /** The views of a member. A view exists while a call uses it. */
