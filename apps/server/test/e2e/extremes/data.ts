@@ -34,8 +34,8 @@ export function leaseOf(at: number): bigint {
 }
 
 export class Data {
-  /** The oldest revision that has all sets. Each large value under `skewed/` has changed since. */
-  oldRevision = 0;
+  /** The result of `history`; null after a compaction. */
+  #oldRevision: number | null = null;
   /** The revision after the last `restore`. */
   #revision = -1;
   readonly #client: Client;
@@ -65,9 +65,18 @@ export class Data {
       const { count } = await client.range({ prefix }, { countOnly: true });
       if (count < this.#sets[prefix].keys) await this.#write(prefix);
     }
-    this.oldRevision = (await client.range('none')).header.revision;
-    await this.#write('skewed/');
+    this.#oldRevision = null;
     this.#revision = (await client.put(MARK, '')).header.revision;
+  }
+
+  /** Resolves with a revision that has all sets, and after which each key under `skewed/` has changed. */
+  async history(): Promise<number> {
+    if (this.#oldRevision === null) {
+      this.#oldRevision = this.#revision;
+      await this.#write('skewed/');
+      this.#revision = (await this.#client.range(MARK)).header.revision;
+    }
+    return this.#oldRevision;
   }
 
   async #restoreLeases(): Promise<void> {

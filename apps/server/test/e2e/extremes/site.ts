@@ -1,7 +1,7 @@
 /** Three voters and a standby in containers, and the bursts of requests that they must survive. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '@understudy/client';
-import { ElectionService, isReadOnlyCall, LockService, WatchService } from '@understudy/protocol';
+import { ElectionService, isReadOnlyCall, KVService, LockService, WatchService } from '@understudy/protocol';
 import { TestCluster, type TestClusterOptions, waitUntil } from '@understudy/testbed';
 import { CONTAINER_MIB, Container, type Usage } from './container.js';
 import { Data, inParallel, keyOf, LARGE_VALUE, SCRATCH } from './data.js';
@@ -26,6 +26,8 @@ const CROWDS = [
 /** An idle server counts only the connections of the test and of its peers. */
 const IDLE_BYTES = 1_000_000;
 const PATIENCE_MS = 300_000;
+const { range, rangeStream, txn } = KVService.methods;
+const READS_HISTORY: ReadonlySet<object> = new Set([range, rangeStream, txn, WatchService.methods.watch]);
 
 export interface Burst {
   readonly shape: Shape;
@@ -97,8 +99,9 @@ export class Site {
 
   async run(burst: Burst, pick: Draw['pick']): Promise<Report> {
     await this.#data.restore();
+    const oldRevision = READS_HISTORY.has(burst.shape.method) ? await this.#data.history() : 0;
     const before = await this.#revision();
-    const { endings, mostWrites } = await this.#send(burst, pick);
+    const { endings, mostWrites } = await this.#send(burst, { pick, oldRevision });
     await this.#settle();
     const usage = await Promise.all(this.#containers.map((container) => container.takeUsage()));
     const faults = this.#containers.flatMap(({ member: { name, process } }, at) => {
@@ -119,10 +122,10 @@ export class Site {
     return this.#containers.every(({ member }) => member.process.running);
   }
 
-  async #send(burst: Burst, pick: Draw['pick']): Promise<{ endings: Ending[]; mostWrites: number }> {
+  async #send(burst: Burst, draw: Draw): Promise<{ endings: Ending[]; mostWrites: number }> {
     const { shape, way, machine, stalls } = burst;
     const { method } = shape;
-    const messagesOf = shape.draw({ pick, oldRevision: this.#data.oldRevision });
+    const messagesOf = shape.draw(draw);
     const first = messagesOf(0);
     const bytes = first.reduce((sum, message) => sum + method.input.sizeOf(message), 1);
     const mostCalls = Math.floor(
