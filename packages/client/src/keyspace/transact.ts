@@ -56,6 +56,10 @@ class Attempt implements Transaction {
   private first: Promise<GetResult> | undefined = undefined;
   // set if that revision can no longer be read
   private isCompacted = false;
+  // the calls of `get` that have not settled
+  private readonly pending = new Set<Promise<unknown>>();
+  // Set when the callback has settled with nothing pending. Otherwise nothing is committed, so late writes do no harm,
+  // and refusing them would only reject promises that nobody awaits.
   private isOver = false;
 
   constructor(keyspace: Keys, options: CheckedOptions) {
@@ -64,9 +68,12 @@ class Attempt implements Transaction {
     this.history = keyspace.clusterSignal;
   }
 
-  async get(givenKey: Bytes): Promise<KeyValue | undefined> {
-    const key = this.checkKey(givenKey);
-    return (this.writes.get(binaryText(key)) ?? (await this.read(key))).kv;
+  get(key: Bytes): Promise<KeyValue | undefined> {
+    const found = this.lookUp(key);
+    const forget = (): void => void this.pending.delete(found);
+    this.pending.add(found);
+    found.then(forget, forget);
+    return found;
   }
 
   put(givenKey: Bytes, givenValue: Bytes, options: Pick<PutFields, 'lease'> = {}): void {
@@ -90,9 +97,16 @@ class Attempt implements Transaction {
       if (this.isStale) return CONFLICT;
       throw error;
     } finally {
-      this.isOver = true;
+      this.isOver = this.pending.size === 0;
     }
     if (this.isStale) return CONFLICT;
+    if (!this.isOver) {
+      // The caller may close the client next, which would reject these reads.
+      await Promise.allSettled(this.pending);
+      throw invalidArgument(
+        'the callback of transact ended before one of its reads, so nothing was stored: await each tx.get',
+      );
+    }
     // Reads of one revision need no further check.
     return this.writes.size > 0 && (await this.commit()) === CONFLICT ? CONFLICT : result;
   }
@@ -104,6 +118,12 @@ class Attempt implements Transaction {
   private checkKey(key: Bytes): Uint8Array {
     if (this.isOver) throw invalidArgument('the transaction has ended: its callback must await all that uses it');
     return copyBytes(key, 'key');
+  }
+
+  private async lookUp(givenKey: Bytes): Promise<KeyValue | undefined> {
+    const key = this.checkKey(givenKey);
+    // An own write is awaited too, so that a callback that does not wait for it ends first.
+    return (await (this.writes.get(binaryText(key)) ?? this.read(key))).kv;
   }
 
   private read(key: Uint8Array): Promise<GetResult> {

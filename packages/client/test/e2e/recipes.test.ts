@@ -92,6 +92,35 @@ describeWays('one server', (way) => {
       expect(() => ended.put('nothing', '')).toThrow('the transaction has ended');
       expect([await stored('nothing'), await stored('contended')]).toEqual([undefined, '3']);
     });
+
+    it.for(['unread', 'read', 'written'])(
+      'stores nothing if a read of a key that is %s is not awaited',
+      async (how) => {
+        let forgotten: Promise<void> | undefined;
+        const transfer = client.transact(async (tx) => {
+          if (how === 'read') await tx.get('half/to');
+          if (how === 'written') tx.put('half/to', '0');
+          tx.put('half/from', '70');
+          forgotten = number(tx, 'half/to').then((balance) => tx.put('half/to', String(balance + 30)));
+        });
+        const refusal = { code: 'INVALID_ARGUMENT', outcome: 'not-applied', message: expect.stringContaining('await') };
+        await expect(transfer).rejects.toMatchObject(refusal);
+        await expect(forgotten).resolves.toBeUndefined();
+        expect((await other.getAll('half/')).kvs).toEqual([]);
+      },
+    );
+
+    it('rejects with the error of its callback alone, also if a read is pending', async () => {
+      const declined = new Error('declined');
+      let pending: Promise<void> | undefined;
+      const failing = (tx: Transaction) => {
+        pending = tx.get('declined').then(() => tx.put('declined', ''));
+        throw declined;
+      };
+      await expect(client.transact(failing)).rejects.toBe(declined);
+      await expect(pending).resolves.toBeUndefined();
+      expect(await stored('declined')).toBeUndefined();
+    });
   });
 
   describe('a registered key', () => {
