@@ -4,7 +4,7 @@ import { backoffMs, type LinkedSignal, linkSignals, onAbort, sleep } from '@unde
 import { EventEmitter } from 'events';
 import { checkSignal, flag, known, type Names } from '../contracts/arguments.js';
 import type { WriteOptions } from '../contracts/call-options.js';
-import { ClientError } from '../contracts/client-error.js';
+import { ClientError, withOutcome } from '../contracts/client-error.js';
 import { type Bytes, copyBytes } from '../kv/key-range.js';
 import type { KeyValue } from '../kv/key-value.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
@@ -27,6 +27,8 @@ export interface RegistrationEvents {
   lost: [error: ClientError];
   /** The key is stored again after a loss. */
   restored: [];
+  /** The registration has closed itself, since the lock or leadership under which it was made no longer stands. */
+  ended: [error: ClientError];
 }
 
 const REGISTER_OPTIONS: Names<RegisterOptions> = { ttl: true, signal: true, unguarded: true };
@@ -49,6 +51,8 @@ export class Registration extends EventEmitter<RegistrationEvents> implements As
   private storedLease: bigint | undefined = undefined;
   private isStored = false;
   private lastError: ClientError | undefined = undefined;
+  // why the registration has closed itself
+  private endError: ClientError | undefined = undefined;
   private closing: Promise<void> | undefined = undefined;
 
   private constructor(keyspace: Keys, key: Uint8Array, value: Uint8Array, options: RegisterOptions) {
@@ -96,6 +100,8 @@ export class Registration extends EventEmitter<RegistrationEvents> implements As
     await this.inTurn(async () => {
       await this.store(copy, []);
       this.value = copy;
+    }).catch((error: ClientError) => {
+      throw this.endError === undefined ? error : withOutcome(this.endError, error.outcome);
     });
   }
 
@@ -135,11 +141,17 @@ export class Registration extends EventEmitter<RegistrationEvents> implements As
         if (signal.aborted) return;
         this.lastError = error as ClientError;
         // It was made under a lock or a leadership, without which it may store nothing.
-        if (this.lastError.lostHold !== undefined) return await this.close();
+        if (this.lastError.lostHold !== undefined) return this.end(this.lastError);
         failures += 1;
         await sleep(backoffMs(failures, BACKOFF, Math.random()), signal);
       }
     }
+  }
+
+  private end(error: ClientError): void {
+    this.endError = error;
+    void this.close();
+    emitEvent(this, 'ended', error);
   }
 
   /** Resolves with a revision at which nothing was left to do; undefined if the key has to be read again. */

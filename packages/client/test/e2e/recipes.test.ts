@@ -184,11 +184,16 @@ describeWays('one server', (way) => {
       expect(await stored('kept')).toBe('small');
     });
 
-    it('is not stored again by a former leader', async () => {
+    it('is not stored again by a former leader, and ends with that reason', async () => {
       const leadership = await client.election.campaign('announcer', '');
       const registration = await leadership.run(() => client.register('address', 'former'));
+      const reasons: unknown[] = [];
+      registration.on('ended', (error) => reasons.push(error));
       await other.delete('address');
       await expectEventually('it is refused', () => registration.error?.lostHold === leadership.key);
+      const reason = { code: 'FAILED_PRECONDITION', outcome: 'not-applied', lostHold: leadership.key };
+      expect(reasons).toMatchObject([reason]);
+      await expect(registration.set('late')).rejects.toMatchObject(reason);
       expect(await stored('address')).toBeUndefined();
     });
   });
