@@ -224,6 +224,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Calls `work` on one of the copies at each time of the expression, which may begin with a field for seconds. Each time
    * is claimed once: if the copy dies or `work` throws, that run is not repeated. After an outage, the latest time runs.
+   * A job that was made under a lock or a leadership stops when that ends, except by a lock's confirmed release.
    */
   cron(name: string, expression: string, work: (run: JobRun) => unknown, options: CronOptions = {}): Job {
     this.#checkCall('cron', name, work);

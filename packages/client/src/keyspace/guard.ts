@@ -25,6 +25,8 @@ export class Guard {
   // the guarded writes that have no answer yet
   private readonly writes = new Set<Promise<unknown>>();
   private readonly releaseListeners: (() => void)[] = [];
+  private ended: AbortSignal | undefined = undefined;
+  private endedUnreleased: AbortSignal | undefined = undefined;
 
   constructor(deps: GuardDeps) {
     this.deps = deps;
@@ -40,6 +42,21 @@ export class Guard {
   /** False once the place may be lost, or was given up. */
   get isHeld(): boolean {
     return this.deps.tenure.isHeld;
+  }
+
+  /** Aborted when the place is lost or given up. */
+  get endSignal(): AbortSignal {
+    this.ended ??= this.signalAtEnd((abort) => abort());
+    return this.ended;
+  }
+
+  /** Aborted when the place is lost, or is given up without the cluster's confirmation. */
+  get unreleasedEndSignal(): AbortSignal {
+    this.endedUnreleased ??= this.signalAtEnd((abort) => {
+      if (this.releasing === undefined) abort();
+      else void this.releasing.then(() => this.isReleased || abort());
+    });
+    return this.endedUnreleased;
   }
 
   get comparison(): Compare {
@@ -85,6 +102,12 @@ export class Guard {
     };
     this.releasing = removed.then(end, () => end(false));
     return removed.then(() => {});
+  }
+
+  private signalAtEnd(decide: (abort: () => void) => void): AbortSignal {
+    const end = new AbortController();
+    this.deps.tenure.onEnd(() => decide(() => end.abort(this.refusal('not-applied'))));
+    return end.signal;
   }
 }
 

@@ -85,6 +85,14 @@ export class GuardedWrites {
     return this.scopes.open({ client: this, guard, endsWithRelease });
   }
 
+  /** Aborted when the present scope refuses this client's writes. */
+  holdSignal(): AbortSignal {
+    const own = this.scopes.current().filter(({ client }) => client === this);
+    return AbortSignal.any(
+      own.map(({ guard, endsWithRelease }) => (endsWithRelease ? guard.unreleasedEndSignal : guard.endSignal)),
+    );
+  }
+
   /**
    * @param guard that of the handle through which the write is made; it applies besides those of the scope
    * @throws ClientError

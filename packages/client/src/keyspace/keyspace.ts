@@ -91,6 +91,14 @@ export class Keyspace {
     return this.deps.pool.identity.signal;
   }
 
+  /**
+   * Returns a signal that is aborted when a lock or leadership that guards the calling code has ended, so that its writes
+   * are refused. A lock's confirmed release does not abort it. The reason is a `ClientError` with `lostHold`.
+   */
+  holdSignal(): AbortSignal {
+    return this.deps.writes.holdSignal();
+  }
+
   /** Returns a keyspace that adds `prefix` to all keys: with the prefix `app/`, its key `x` is stored as `app/x`. */
   namespace(prefix: Bytes): Keyspace {
     return new Keyspace(this.deps, joinBytes(this.prefix.bytes, toBytes(prefix, 'prefix')));

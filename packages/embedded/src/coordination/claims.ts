@@ -1,10 +1,11 @@
 /**
  * Claims of due times. A job has one key, with the latest time that was claimed, and a claim only ever raises it. Nothing
- * is released after the run, so a copy with a late clock cannot run the same time again.
+ * is released after the run, so a copy with a late clock cannot run the same time again. A claim is guarded like the
+ * writes of its run, so that a copy whose writes would be refused leaves the time to another.
  */
 import { randomUUID } from 'node:crypto';
 import { compare, type Keyspace, op } from '@understudy/client';
-import { REPEATABLE, UNGUARDED } from './context.js';
+import { REPEATABLE } from './context.js';
 
 export class Claim {
   readonly #keys: Keyspace;
@@ -30,7 +31,7 @@ export class Claim {
     let condition = compare.value(key, '<', this.#due);
     for (;;) {
       const txn = { compare: [condition], success: [op.put(key, this.#value)], failure: [op.get(key)] } as const;
-      const result = await this.#keys.txn(txn, { ...REPEATABLE, ...UNGUARDED });
+      const result = await this.#keys.txn(txn, REPEATABLE);
       if (result.succeeded) return true;
       const found = result.responses[0].result.kvs[0]?.text();
       if (found !== undefined && found >= this.#due) return found === this.#value;

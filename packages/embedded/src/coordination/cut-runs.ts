@@ -30,7 +30,7 @@ export class CutRuns {
     await this.#times.update(([first, ...rest]) => {
       taken = first;
       return rest;
-    }, UNGUARDED);
+    });
     return taken === undefined ? undefined : new Date(taken);
   }
 

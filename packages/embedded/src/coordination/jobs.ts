@@ -1,7 +1,9 @@
 /** Jobs that run on one copy: every copy wakes at the due time, and the one whose claim succeeds runs it. */
-import { compare, op } from '@understudy/client';
-import { atMost, linkSignals, sleep, unlessAborted } from '@understudy/waiting';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { type ClientError, compare, op } from '@understudy/client';
+import { atMost, linkSignals, onAbort, sleep, unlessAborted } from '@understudy/waiting';
 import { wrong } from '../contracts/arguments.js';
+import { ClusterError } from '../contracts/cluster-error.js';
 import { Claim } from './claims.js';
 import { type Context, endedBy, GRACE_MS, keyOf, REPEATABLE, RETRY_MS, stopped, UNGUARDED } from './context.js';
 import { CutRuns } from './cut-runs.js';
@@ -22,7 +24,7 @@ export interface CronOptions {
 }
 
 export interface Job {
-  /** The next due time; null after `stop`, or if there is none. */
+  /** The next due time; null after `stop` or the end of the hold under which the job was made, or if there is none. */
   readonly next: Date | null;
   /** This copy claims no more times. Aborts the signal of a run, and waits up to 5 s for its end. */
   stop(): Promise<void>;
@@ -62,7 +64,13 @@ export class CronJob implements Job {
     this.#work = work;
     this.#stop = linkSignals(context.leaving);
     this.#cutRuns = retryOnLeave ? new CutRuns(context, name) : undefined;
+    const holdSignal = context.keys.holdSignal();
+    // Bound, so that the listeners of a run's signal stay guarded.
+    const stop = AsyncLocalStorage.bind(() => this.#abort());
+    const unlisten = onAbort(holdSignal, stop);
+    if (holdSignal.aborted) stop();
     const close = (): void => {
+      unlisten();
       this.#stop.unlink();
       this.#cutRuns?.close();
     };
@@ -79,8 +87,12 @@ export class CronJob implements Job {
   }
 
   stop(): Promise<void> {
-    this.#stop.abort(stopped(`the job ${JSON.stringify(this.#name)}`));
+    this.#abort();
     return atMost(GRACE_MS, this.ended);
+  }
+
+  #abort(): void {
+    this.#stop.abort(stopped(`the job ${JSON.stringify(this.#name)}`));
   }
 
   async #loop(): Promise<void> {
@@ -187,8 +199,10 @@ export function runCoordinator({ keys, draining, explain }: Context): RunCoordin
       if (Number.isNaN(due.getTime()))
         throw wrong('the key', key, "as node-cron makes it: the task's name, ':', a time");
       if (draining.aborted) return false;
-      return new Claim(keys, keyOf('node-cron', name), due).make().catch((error: unknown) => {
-        throw explain(`the task ${JSON.stringify(name)} was not claimed`, error);
+      return new Claim(keys, keyOf('node-cron', name), due).make().catch((error: ClientError) => {
+        const what = `the task ${JSON.stringify(name)} was not claimed`;
+        if (error.lostHold === undefined) throw explain(what, error);
+        throw new ClusterError('lost', `${what}: the lock or leadership under which it was made has ended`, error);
       });
     },
   };

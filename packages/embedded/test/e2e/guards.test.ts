@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Cluster, type Hold, join } from '../../src/index.js';
+import { type Cluster, type Hold, type Job, type JobRun, join } from '../../src/index.js';
 import { recordingLogger } from './observations.js';
 
 let cluster: Cluster;
@@ -80,16 +80,65 @@ it('a lost callback that opens or changes a value does not guard the listeners o
   expect(await heard).toBe('made');
 });
 
-it("a lost callback still takes locks and claims jobs, since those are the package's own writes", async () => {
+it("a lost callback still takes locks, since those are the package's own writes", async () => {
   await using copy = await join({ peers: 'alone', logger: recordingLogger() });
   await copy.whenReady();
   const lock = await copy.client.lock('outer');
   await lock.release();
-  const [token] = await lock.run(() =>
-    Promise.all([
-      copy.lock('first of its cluster', (hold: Hold) => hold.token),
-      new Promise((resolve) => copy.cron('tick', '* * * * * *', resolve)),
-    ]),
+  expect(await lock.run(() => copy.lock('first of its cluster', (hold: Hold) => hold.token))).toBeGreaterThan(0);
+});
+
+const EVERY_SECOND = '* * * * * *';
+
+it('a job ends with the leadership that made it, so that the next one can make it again', async () => {
+  const jobs: Job[] = [];
+  const leader = cluster.lead('scheduler', () => jobs.push(cluster.cron('yearly', '@yearly', () => {})));
+  await waitUntil('it leads', () => jobs.length === 1);
+  await cluster.client.lease.revoke((await cluster.client.getAll('embedded/leaders/scheduler/')).kvs[0]!.lease);
+  await waitUntil('it leads again', () => jobs.length === 2);
+  expect(jobs.map(({ next }) => next)).toEqual([null, expect.any(Date)]);
+  await leader.stop();
+  expect(jobs[1]?.next).toBeNull();
+});
+
+it("the end of a leadership aborts its job's run, whose listeners write nothing", async () => {
+  const { promise: started, resolve } = Promise.withResolvers<void>();
+  const writes: Promise<string>[] = [];
+  const run = ({ signal }: JobRun) => {
+    signal.addEventListener('abort', () => writes.push(outcomeOf(cluster.client.put('aborted', ''))));
+    resolve();
+    return once(signal, 'abort');
+  };
+  const leader = cluster.lead('runner', () => cluster.cron('long', EVERY_SECOND, run));
+  await started;
+  await leader.stop();
+  expect(await Promise.all(writes)).toEqual(['FAILED_PRECONDITION']);
+});
+
+it('a job claims no time after the loss of its lock, also before this copy knows of the loss', async () => {
+  let runs = 0;
+  await cluster.lock('unnoticed', async () => {
+    await takeAway('unnoticed');
+    const job = cluster.cron('unnoticed', EVERY_SECOND, () => runs++);
+    await waitUntil('the job ends or runs', () => job.next === null || runs > 0);
+  });
+  expect([runs, (await cluster.client.get('embedded/jobs/unnoticed')).kv]).toEqual([0, undefined]);
+});
+
+it('a job goes on after the release of its lock, and ends if the release finds the lock lost', async () => {
+  let runs = 0;
+  const released = await cluster.lock('maker', () => cluster.cron('released', EVERY_SECOND, () => runs++));
+  const lost = await cluster.lock('maker', () =>
+    takeAway('maker').then(() => cluster.cron('lost', '@yearly', () => {})),
   );
-  expect(token).toBeGreaterThan(0);
+  const before = runs;
+  await waitUntil('the job runs', () => runs > before);
+  expect([released.next, lost.next]).toEqual([expect.any(Date), null]);
+  await released.stop();
+});
+
+it('a task of node-cron claims no time after the loss of its lock', async () => {
+  const claim = () => cluster.runCoordinator.shouldRun('task:2030-01-01T00:00:00.000Z');
+  const refused = await cluster.lock('task', () => takeAway('task').then(() => outcomeOf(claim())));
+  expect([refused, await claim()]).toEqual(['lost', true]);
 });
