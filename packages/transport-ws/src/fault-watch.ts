@@ -6,9 +6,13 @@
 export interface PeerFault {
   /** The cause, in human-readable form. */
   readonly cause: string;
+  /** Set if an HTTP server has answered with this status instead of an upgrade. */
+  readonly httpStatus?: number;
   /** The time of the first failure, on the transport's clock. */
   readonly sinceMs: number;
 }
+
+type Failure = Omit<PeerFault, 'sinceMs'>;
 
 /** The most causes reported for one fault: each URL of a peer may fail differently. */
 const MAX_CAUSES = 4;
@@ -17,7 +21,7 @@ export class FaultWatch {
   readonly #patienceMs: number;
   #sinceMs: number | null = null;
   readonly #reported = new Set<string>();
-  #cause = '';
+  #failure: Failure = { cause: '' };
 
   constructor(patienceMs: number) {
     this.#patienceMs = patienceMs;
@@ -25,14 +29,15 @@ export class FaultWatch {
 
   /** The current fault; null until one has been reported. */
   get fault(): PeerFault | null {
-    return this.#sinceMs === null || this.#reported.size === 0 ? null : { cause: this.#cause, sinceMs: this.#sinceMs };
+    return this.#sinceMs === null || this.#reported.size === 0 ? null : { ...this.#failure, sinceMs: this.#sinceMs };
   }
 
   /** Records a failure, and returns whether to report it now. `lasts` means that waiting cannot help. */
-  failed(cause: string, nowMs: number, lasts: boolean): boolean {
+  failed(failure: Failure, nowMs: number, lasts: boolean): boolean {
     this.#sinceMs ??= nowMs;
     if (!lasts && nowMs - this.#sinceMs < this.#patienceMs) return false;
-    this.#cause = cause;
+    this.#failure = failure;
+    const { cause } = failure;
     if (this.#reported.has(cause) || this.#reported.size >= MAX_CAUSES) return false;
     this.#reported.add(cause);
     return true;

@@ -163,7 +163,11 @@ export class Peer implements LinkOwner {
   #failed(cause: string, lasts: boolean, fields: { httpStatus?: number; refusal?: Refusal['reason'] }): void {
     // One open lane proves that the peer can be reached.
     if (this.control.stream !== null || this.bulk.stream !== null) return;
-    if (!this.#faultWatch.failed(cause, this.#env.clock.now(), lasts)) return;
-    this.#env.logger?.warn('no connection to the peer', { peer: this.id, urls: this.#urls, cause, ...fields });
+    const { httpStatus } = fields;
+    const failure = httpStatus === undefined ? { cause } : { cause, httpStatus };
+    if (!this.#faultWatch.failed(failure, this.#env.clock.now(), lasts)) return;
+    // A busy member waits for something else, such as a missing machine, which has its own warning.
+    const level = fields.refusal === 'busy' ? 'info' : 'warn';
+    this.#env.logger?.[level]('no connection to the peer', { peer: this.id, urls: this.#urls, cause, ...fields });
   }
 }

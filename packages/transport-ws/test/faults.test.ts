@@ -87,6 +87,16 @@ test.each([
   expect(lines).toHaveLength(count);
 });
 
+test('a busy peer is a fault without a warning, on both sides', async () => {
+  const options = { faultAfterMs: 0 };
+  const busy = await talkative(1, { options, deps: { admit: () => ({ ok: false, reason: 'busy' }) } });
+  const other = await talkative(2, { options });
+  introduce(busy.one, other.one);
+  await eventually(() => [busy, other].every(({ lines }) => lines.length > 0));
+  expect([...busy.lines, ...other.lines].filter(({ level }) => level === 'warn')).toEqual([]);
+  expect(other.one.transport.peerDetails(1)?.fault?.cause).toContain('busy');
+});
+
 test('an HTTP answer is logged with its status, and its connection is closed', async ({ onTestFinished }) => {
   const server = createServer((_request, response) => response.writeHead(503).flushHeaders()).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
@@ -98,6 +108,7 @@ test('an HTTP answer is logged with its status, and its connection is closed', a
   expect(lines).toMatchObject([
     { peer: 2, httpStatus: 503, cause: 'a process answers there, but is not ready (HTTP 503)' },
   ]);
+  expect(one.transport.peerDetails(2)?.fault?.httpStatus).toBe(503);
 });
 
 test('repeated HTTP errors from a peer slow its redials to refusedRetryMs', async ({ onTestFinished }) => {
