@@ -18,6 +18,7 @@ export const MEMBERS_PATH = '/members';
 export const CALLER_HEADER = 'understudy-caller';
 /** The HTTP status with which a replica refuses plain text. */
 export const ENCRYPTION_REQUIRED = 426;
+export const REFUSES_PLAIN_TEXT = 'it accepts only encrypted connections; remove tls: false here';
 export const ASK_TIMEOUT_MS = 2000;
 /** A name may have thousands of standbys behind it, and each of them knows the members. */
 const MAX_ADDRESSES = 16;
@@ -133,8 +134,7 @@ function answerIn(url: string, { status, headers, json }: Fetched): Answer {
   }
   const memory = memoryInHeaders(headers);
   if (memory !== null) return { url, ...memory };
-  if (status === ENCRYPTION_REQUIRED)
-    return { url, kind: 'unsure', cause: 'it accepts only encrypted connections; remove tls: false here' };
+  if (status === ENCRYPTION_REQUIRED) return { url, kind: 'unsure', cause: REFUSES_PLAIN_TEXT };
   const cause = status === 503 ? 'it is starting' : `status ${status}: a standby of 0.1.0, or no peer port`;
   return { url, kind: 'unsure', cause };
 }

@@ -107,6 +107,15 @@ it('a new machine is refused by name if it disagrees with its cluster about tls:
   expect(plain.log.join()).toContain('a connection in plain text was refused');
 });
 
+it('a member that restarts with tls: false is told to remove that option', async () => {
+  const [a, b] = await machines(2);
+  const policy = { activeSize: 2 };
+  await startAll([a, b], { policy });
+  await restart(b, { policy, tls: false });
+  await expect.poll(() => b.replica.status().waitsFor, PATIENCE).toContain('remove tls: false');
+  await expect(b.replica.ready({ timeoutMs: 100 })).rejects.toThrow('remove tls: false');
+});
+
 it('a plain answer that does not prove the secret makes a new machine accept nothing', async () => {
   const [stranger, machine] = await machines(2);
   const report = { clusterId: '0000000000000001', members: [], leaderId: '', appliedIndex: 0 };

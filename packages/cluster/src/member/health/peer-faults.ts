@@ -1,4 +1,5 @@
 /** The members that this one cannot connect to, with causes that an operator has to fix on one of the two machines. */
+import { ENCRYPTION_REQUIRED, REFUSES_PLAIN_TEXT } from '../../peers/discovery.js';
 import { RUNS_FIRST_RELEASE } from '../../peers/first-release.js';
 import type { ClusterMember } from '../start-member.js';
 
@@ -18,7 +19,8 @@ export function peerFaults({
   return state.members.list().flatMap(({ id, name }) => {
     if (firstReleasePeers.has(id)) return [{ memberId: id, name, cause: RUNS_FIRST_RELEASE }];
     const fault = transport.peerDetails(id)?.fault ?? null;
-    return fault === null ? [] : [{ memberId: id, name, cause: fault.cause }];
+    if (fault === null) return [];
+    return [{ memberId: id, name, cause: fault.httpStatus === ENCRYPTION_REQUIRED ? REFUSES_PLAIN_TEXT : fault.cause }];
   });
 }
 
