@@ -8,7 +8,8 @@ import { FileStateMachine, RaftNode } from '@understudy/raft-node';
 import { PinnedTransport } from '@understudy/transport-ws';
 import { WalLevel } from '@understudy/wal-level';
 
-const { ID, PORT, MACHINES = '{}', CLUSTER_SECRET: secret = '', DIRECTORY: directory = `data/${ID}` } = process.env;
+const { ID, PORT, MACHINES = '{}', CLUSTER_SECRET: secret, DIRECTORY: directory = `data/${ID}` } = process.env;
+if (!secret) throw new Error('set CLUSTER_SECRET to the same secret on all machines');
 const id = Number(ID);
 const urls: Record<number, string> = JSON.parse(MACHINES);
 const origin = id <= 3 ? { bootstrap: { members: [{ id: 1 }, { id: 2 }, { id: 3 }] } } : {};
@@ -52,10 +53,11 @@ async function answer(method = 'GET', name = '', owner = ''): Promise<unknown> {
   await node.readBarrier();
   return name === '' ? { leader: node.leader, voters: node.confState.voters } : owners.get(name);
 }
+const NO_LEADER = 'this machine stands by, or cannot reach a leader; ask another one';
 createServer((request, response) => {
   text(request)
     .then((body) => answer(request.method, request.url?.slice(1), body))
     .then((value) => response.end(`${JSON.stringify(value ?? null)}\n`))
-    .catch((error) => response.writeHead(503).end(`${error.message}\n`));
+    .catch((error) => response.writeHead(503).end(`${error.code === 'no-leader' ? NO_LEADER : error.message}\n`));
 }).listen(Number(PORT), '127.0.0.1');
 process.once('SIGTERM', () => node.stop({ handOver: true }).finally(() => process.exit()));

@@ -13,10 +13,15 @@ const IDS = [1, 2, 3, 4, 5];
 
 const run = promisify(execFile);
 
+async function temporaryFolder(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'understudy-names-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return folder;
+}
+
 /** Resolves with the folder. No install script runs. */
 async function install(): Promise<string> {
-  const cwd = await mkdtemp(join(tmpdir(), 'understudy-names-'));
-  onTestFinished(() => rm(cwd, { recursive: true }));
+  const cwd = await temporaryFolder();
   const { dependencies } = JSON.parse(await readFile(join(EXAMPLE, 'package.json'), 'utf8'));
   const filters = Object.keys(dependencies).map((name) => `--filter-prod=${name}...`);
   const pack = [...filters, 'pack', '--config.ignore-scripts=true', '--pack-destination', cwd];
@@ -28,11 +33,11 @@ async function install(): Promise<string> {
   return cwd;
 }
 
-async function machinesIn(folder: string) {
+async function machinesIn(folder: string, programFolder = folder) {
   const [ports, peerPorts] = [await freePorts(IDS.length), await freePorts(IDS.length)];
   const MACHINES = JSON.stringify(Object.fromEntries(IDS.map((id) => [id, `http://127.0.0.1:${peerPorts[id - 1]}`])));
   const all = IDS.map((id) => {
-    const child = new ServerProcess(process.execPath, [join(folder, 'registry.ts')]);
+    const child = new ServerProcess(process.execPath, [join(programFolder, 'registry.ts')]);
     const [PORT, DIRECTORY] = [String(ports[id - 1]), join(folder, String(id))];
     async function request<Answer>(method: string, name: string, body: string | null = null): Promise<Answer> {
       const response = await fetch(`http://127.0.0.1:${PORT}/${name}`, { method, body });
@@ -57,6 +62,21 @@ async function machinesIn(folder: string) {
   });
   return (id: number) => all[id - 1] as (typeof all)[number];
 }
+
+test('a machine without a secret names the variable', async () => {
+  const env = { ID: '1', DIRECTORY: await temporaryFolder() };
+  await expect(run(process.execPath, [join(EXAMPLE, 'registry.ts')], { env })).rejects.toMatchObject({
+    stderr: expect.stringContaining('Error: set CLUSTER_SECRET'),
+  });
+});
+
+test('a standby refers its callers to another machine', async () => {
+  const standby = (await machinesIn(await temporaryFolder(), EXAMPLE))(4);
+  standby.start();
+  // A refused connection is a TypeError.
+  const refusal = () => standby.status().catch((error: Error) => !(error instanceof TypeError) && error.message);
+  expect(await waitUntil('it answers', refusal)).toContain('this machine stands by');
+});
 
 test('standbys replace two lost leaders, and every claim stays', { timeout: 600_000 }, async () => {
   const machine = await machinesIn(await install());
