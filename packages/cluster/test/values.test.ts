@@ -101,3 +101,9 @@ it.each([
 ])('defineState refuses %j', (definition, message) => {
   expect(() => defineState(definition as never)).toThrow(message);
 });
+
+it('a copy of an array has its named properties', () => {
+  const match = /(?<letter>\w)/.exec('a') as RegExpExecArray;
+  const copy = copyValue(match);
+  expect([copy.index, copy.groups?.['letter'], copy.groups === match.groups]).toEqual([0, 'a', false]);
+});

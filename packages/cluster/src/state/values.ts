@@ -51,8 +51,9 @@ function copyParts(source: object, copy: object, copyOf: (part: unknown) => unkn
       for (const [key, item] of source as Map<unknown, unknown>) copy.set(copyOf(key), copyOf(item));
     if (types.isSet(copy)) for (const item of source as Set<unknown>) copy.add(copyOf(item));
   }
-  const fields = copy as Record<string, unknown>;
-  for (const key of Object.keys(fields)) fields[key] = copyOf(fields[key]);
+  // The copy of an array lacks its named properties so far, such as the groups of a match.
+  const fields = (Array.isArray(copy) ? source : copy) as Record<string, unknown>;
+  for (const key of Object.keys(fields)) (copy as typeof fields)[key] = copyOf(fields[key]);
 }
 
 /** Sets an own field, even one with the name `__proto__`. Returns false if the object is frozen. */
