@@ -50,7 +50,7 @@ export function newPathsError(paths: readonly Path[], { from, to }: Upgrade, fai
   const more = paths.length > named.length ? ` and ${paths.length - named.length} more` : '';
   const lines = named.map((path) => `${path} ??= ...;`).join(' ');
   const remedy = to > from ? 'Add' : `Raise the option version to ${version}, and add`;
-  const text = `it is used only for a new cluster, so it does not add ${named.join(', ')}${more} to this one. ${remedy} this to migrate(state, version), with the values in place of the dots: if (version === ${version}) { ${lines} }`;
+  const text = `it is used only for a new cluster, so it does not add ${named.join(', ')}${more} to this one. ${remedy} this to migrate(state, version), which changes the state itself and returns nothing. Replace the dots by the values: if (version === ${version}) { ${lines} }`;
   return invalidArgument(
     'initial',
     failure === undefined ? text : `${text}. A trial has failed with: ${failure.message}`,
