@@ -118,13 +118,16 @@ describe.each(WAYS)('at a %s port', (way) => {
       await until(() => expect(port.member.memory.usedBytes).toBeLessThan(20_000));
     });
 
-    it('a stalled reader is closed only once others need memory', async () => {
+    it('stalled readers are closed only once others need memory', async () => {
       const store = newStore();
       const onClose = vi.fn();
       const stream: RpcTarget['stream'] = (_, sink) => ({ ...sendEagerly(sink), onClose });
       const port = await openWay(way, { ...store.target, stream }, { memory: BUDGET });
-      clientOf(transport, port.url).stall();
-      await until(() => expect(port.memory.usedBytes).toBeGreaterThan(25_000));
+      while (port.memory.usedBytes < BUDGET.bytes / 8) {
+        const { usedBytes } = port.memory;
+        clientOf(transport, port.url).stall();
+        await until(() => expect(port.memory.usedBytes).toBeGreaterThan(usedBytes + 25_000));
+      }
       const began = performance.now();
       const other = clientOf('gRPC', port.url);
       while (performance.now() - began < 2 * BUDGET.stallMs) await other.call(put, putOf(100_000));
@@ -196,6 +199,19 @@ describe.each(WAYS)('at a %s port', (way) => {
     socket.terminate();
     await until(() => expect(port.memory.usedBytes).toBe(0));
   });
+});
+
+it('a reader that seems stalled keeps its connection while it is in the way of nobody', async () => {
+  const store = newStore();
+  const stream: RpcTarget['stream'] = (_, sink) => sendEagerly(sink);
+  const port = await openWay('serving', { ...store.target, stream }, { memory: BUDGET });
+  clientOf('gRPC', port.url).stall();
+  await fillRequests(port, store.calls);
+  const other = clientOf('gRPC', port.url);
+  for (const began = performance.now(); performance.now() - began < 3 * BUDGET.stallMs;) {
+    expect(await other.call(put, putOf(MIB))).toBe(MEMORY_REFUSAL.text);
+  }
+  expect(port.memory.closedConnections).toBe(0);
 });
 
 it('a large WebSocket message waits for a busy budget, and a small one does not', async () => {

@@ -27,7 +27,7 @@ const BLOB_BYTES = 64 * 1024;
 /** The size of the hash at the end of a file, and of the rest of its last block. */
 const END_BYTES = 32;
 /** What an export holds in memory: a batch of records, and their chunk of the file. */
-const EXPORT_BYTES = 4 * 1024 * 1024;
+const EXPORT_BYTES = 2 * 1024 * 1024;
 /** The export keeps deleted values on disk, so a client that stops reading loses it. */
 const MAX_STALL_MS = 60_000;
 

@@ -40,6 +40,9 @@ export const UNCHECKED = 1 / 8;
 /** The largest answer. It fits into the share of a connection that has a few streams stalled. */
 export const LARGEST_ANSWER = 1 / 2;
 
+/** What stalled connections may hold together while others wait. The largest answer fits beside it. */
+export const STALLED = 1 / 16;
+
 /** How full `Area.kept` may get by each of its users. So watches lock out no connection, and those no lease renewal. */
 export const KeptUpTo = { calls: 5 / 8, connections: 11 / 16, renewals: 3 / 4 } as const;
 

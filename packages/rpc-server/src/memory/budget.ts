@@ -3,13 +3,14 @@
  * `areas.ts` has its limits. What does not fit waits or is refused. While memory is short, stalled connections are closed.
  */
 import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import { RpcError, type RpcStatus } from '@understudy/protocol';
 import { MEMORY_REFUSAL } from '@understudy/protocol/internal';
 import { AbuseLog } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
-import { Area, type AreaBytes, GUARANTEED, KeptUpTo, MOST, SHARE, UNCHECKED, usedOf } from './areas.js';
+import { Area, type AreaBytes, GUARANTEED, KeptUpTo, MOST, SHARE, STALLED, UNCHECKED, usedOf } from './areas.js';
 import { ConnectionMemory } from './connection-memory.js';
-import { CONNECTION_BYTES, REAL_FACTOR } from './costs.js';
+import { CONNECTION_BYTES, REAL_FACTOR, TLS_BYTES } from './costs.js';
 import { IntakePace } from './intake-pace.js';
 import { type Shortage, type Waiter, WaitQueue } from './wait-queue.js';
 
@@ -92,9 +93,17 @@ export class Budget {
 
   /** Counts a new connection until its socket closes. */
   accept(socket: Duplex): ConnectionMemory {
-    const connection = new ConnectionMemory(this, socket, !this.mayKeep(CONNECTION_BYTES, KeptUpTo.connections));
+    const fits =
+      this.mayKeep(CONNECTION_BYTES, KeptUpTo.connections) && (!(socket instanceof TLSSocket) || this.#fitsTls());
+    const connection = new ConnectionMemory(this, socket, !fits);
     if (connection.isSurplus) this.#tolerate(connection, socket);
     return connection;
+  }
+
+  /** Counting the buffers of TLS would refuse clients that fit. So beyond their share, the process is measured. */
+  #fitsTls(): boolean {
+    const isInShare = this.pace.connections * TLS_BYTES < KeptUpTo.connections * this.bytes;
+    return isInShare || this.#freeBytes() > MOST[Area.requests] * this.bytes;
   }
 
   #tolerate(connection: ConnectionMemory, socket: Duplex): void {
@@ -236,12 +245,20 @@ export class Budget {
     this.#sweep = undefined;
     this.#wasShort = false;
     this.#measureAll();
-    const limitMs = performance.now() - this.#stallMs;
-    for (const connection of this.#holders) {
-      if (!isShort || connection.progressMs > limitMs) continue;
-      this.#close(connection, `it has neither read nor sent for ${this.#stallMs} ms, and others need its memory`);
-    }
+    if (isShort) this.#closeLargestStalled();
     if (this.#waiters > 0) this.#sweepSoon(false);
+  }
+
+  /** The kernel's buffers hide the progress of a slow reader. So those that are in nobody's way stay. */
+  #closeLargestStalled(): void {
+    const limitMs = performance.now() - this.#stallMs;
+    const stalled = [...this.#holders].filter(({ progressMs }) => progressMs <= limitMs);
+    let heldBytes = 0;
+    for (const connection of stalled.sort((a, b) => a.heldBytes - b.heldBytes)) {
+      heldBytes += connection.heldBytes;
+      if (heldBytes <= STALLED * this.bytes) continue;
+      this.#close(connection, `its socket has moved no data for ${this.#stallMs} ms, and others need its memory`);
+    }
   }
 
   /** A socket does not report every byte that leaves it. */

@@ -1,10 +1,12 @@
 /** What one connection holds of the memory budget, and when its client last did something to return it. */
 import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import { addressOf } from '../calls/abuse-log.js';
 import { writeQueueOf } from '../node/private-fields.js';
 import { Area, type AreaBytes, SHARE } from './areas.js';
 import type { Budget } from './budget.js';
 import { CONNECTION_BYTES } from './costs.js';
+import { shortenWrites } from './short-writes.js';
 
 export class ConnectionMemory {
   readonly budget: Budget;
@@ -32,6 +34,12 @@ export class ConnectionMemory {
     this.#socket = socket;
     if (!isSurplus) budget.add(this, Area.kept, CONNECTION_BYTES);
     budget.pace.add(socket);
+    if (socket instanceof TLSSocket)
+      shortenWrites(
+        socket,
+        () => budget.writeBufferBytes,
+        () => this.progressed(),
+      );
     if (socket.destroyed) this.#close();
     socket.on('end', () => budget.pace.received());
     socket.on('drain', () => this.refresh()).on('close', () => this.#close());
@@ -44,6 +52,11 @@ export class ConnectionMemory {
   /** Whether so much is unread that new calls are refused. */
   get isFull(): boolean {
     return this.unsentBytes > SHARE[Area.answers] * this.budget.bytes;
+  }
+
+  /** What returns to the budget only if the client reads or sends, or if the connection is closed. */
+  get heldBytes(): number {
+    return this.used.reduce((sum, bytes) => sum + bytes, 0) - this.used[Area.kept];
   }
 
   /** Counts bytes that wait before the socket. A negative number takes them off. */

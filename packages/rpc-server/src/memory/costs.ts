@@ -1,6 +1,8 @@
 /** What connections and requests count in the memory budget. */
 
 export const CONNECTION_BYTES = 6 * 1024;
+/** What a connection with TLS takes outside the heap. */
+export const TLS_BYTES = 72 * 1024;
 /** A call or a stream without its messages. */
 export const CALL_BYTES = 2 * 1024;
 /** A call that holds no more than this may use the reserve. */

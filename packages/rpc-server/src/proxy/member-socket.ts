@@ -3,6 +3,7 @@ import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'n
 import { connect as connectTls } from 'node:tls';
 import type { DescriptorReserve } from '../http/descriptor-reserve.js';
 import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
+import { shortenWrites } from '../memory/short-writes.js';
 import type { CertificateRelay } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialDeadline } from './dial-deadline.js';
@@ -11,6 +12,8 @@ import { dialDeadline } from './dial-deadline.js';
 export const DIAL_TIMEOUT_MS = 2000;
 /** The timeout during an outage, so that a client gets the reason before its own dial times out. */
 const OUTAGE_DIAL_TIMEOUT_MS = 750;
+/** What a connection with TLS writes at a time, and keeps as a buffer. */
+const TLS_PIECE_BYTES = 64 * 1024;
 
 export interface ForwardOptions {
   /** The registration of the standby, which the member gets with each call: see `Call.forwardedBy`. */
@@ -80,6 +83,7 @@ export function dialSocket(
   const startTls = (): void => {
     if (tcp.destroyed) return;
     const socket = connectTls({ ...tls, host, socket: tcp, ...(isIP(host) === 0 ? { servername: host } : {}) });
+    shortenWrites(socket, () => TLS_PIECE_BYTES);
     use(
       socket.on('error', () => undefined),
       'secureConnect',
