@@ -411,10 +411,10 @@ export class Mvcc {
 
   /**
    * Counts the memory that a transaction needs at most, in steps, and reads no value. The count ends early if the response
-   * exceeds `maxBytes`.
+   * exceeds `maxBytes`. Deletions take a walk over their keys, so they are counted only on request.
    */
-  measureWrite(request: TxnRequest, maxBytes: number): Generator<undefined, WriteSize> {
-    return measureWrite(this.state, request, maxBytes);
+  measureWrite(request: TxnRequest, maxBytes: number, countsDeletions = false): Generator<undefined, WriteSize> {
+    return measureWrite(this.state, request, maxBytes, countsDeletions);
   }
 
   stats(): MvccStats {

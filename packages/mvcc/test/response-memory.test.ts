@@ -51,6 +51,13 @@ test('the values that ignoreValue writes again are counted', async () => {
   expect(Math.floor(measure(mvcc, request).rewrittenBytes / MIB)).toBe(2);
 });
 
+test('the deletion of a range is counted by its keys, not by their values', async () => {
+  const { mvcc } = await fresh();
+  for (const key of ['a', 'b'.repeat(1000), 'c']) mvcc.put(putOf(key, 'v'.repeat(MIB)));
+  const request = txnOf(opTxn([], [opDelete('a', 'c')]));
+  expect(mvcc.measureWrite(request, 0, true).next().value?.deletionBytes).toBe(2 * 170 + 3 * 1001);
+});
+
 const key = fc.constantFrom(...'abcdefgh');
 const end = fc.constantFrom('', 'e', 'z');
 const value = fc.nat(3000).map((length) => 'v'.repeat(length));

@@ -147,7 +147,7 @@ function* readKeys(
 async function deleteRange(member: Member, request: DeleteRangeRequest, call: Call): Promise<DeleteRangeResponse> {
   const { deleteRange: command } = commands;
   const result = succeeded(
-    await (request.prevKv
+    await (request.prevKv || request.rangeEnd.length > 0
       ? proposeWrite(member, { command, request, raw: call.raw, asTxn: txnOf({ requestDeleteRange: request }) }, call)
       : member.propose(command, request, call, call.raw)),
   );

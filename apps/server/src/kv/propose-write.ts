@@ -1,9 +1,10 @@
 /**
- * Proposes a write whose answer has keys and values, or that keeps stored values. Their memory is counted and set aside first, so a write that is
- * refused for it has changed nothing. If the keys grow before the write is applied, only its answer can be lost.
+ * Proposes a write that needs more memory than its request: for its answer, for values that it keeps, or to delete a
+ * range. That is counted first, so a write that is refused for it has changed nothing.
+ * If the keys grow before the write is applied, only its answer can be lost.
  */
 import type { WriteSize } from '@understudy/mvcc';
-import { RpcError, type RpcStatus, StatusCode, type TxnRequest } from '@understudy/protocol';
+import { type RequestOp, RpcError, type RpcStatus, StatusCode, type TxnRequest } from '@understudy/protocol';
 import { runTask } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';
 import { type Command, LimitedRequest, type Refusal } from '@understudy/state-machine';
@@ -33,7 +34,11 @@ export async function proposeWrite<Request extends object, Result extends object
   call: Call,
 ): Promise<Result | Refusal> {
   const memory = new AnswerMemory(member.memory, call);
-  const counting = member.state.mvcc.measureWrite(asTxn, memory.maxBytes);
+  const counting = member.state.mvcc.measureWrite(
+    asTxn,
+    memory.maxBytes,
+    deletesRange(asTxn) && member.memory.limitsDeletions,
+  );
   const first = counting.next();
   const size: WriteSize = first.done === true ? first.value : await runTask(call, counting);
   member.memory.demandOfVoters(size);
@@ -45,4 +50,12 @@ export async function proposeWrite<Request extends object, Result extends object
   if (memory.wantedBytes > 0) throw RpcError.from(OUTGROWN_ANSWER);
   memory.trim();
   return result;
+}
+
+function deletesRange({ success, failure }: TxnRequest): boolean {
+  return success.some(isRangeDeletion) || failure.some(isRangeDeletion);
+}
+
+function isRangeDeletion({ requestDeleteRange, requestTxn }: RequestOp): boolean {
+  return requestTxn === undefined ? (requestDeleteRange?.rangeEnd.length ?? 0) > 0 : deletesRange(requestTxn);
 }

@@ -57,7 +57,7 @@ export class AnswerMemory implements Allowance {
     this.#usedBytes = 0;
     this.wantedBytes = 0;
     this.trim();
-    if (bytes > this.maxBytes) throw this.#limits.answerTooLarge(bytes, this.maxBytes);
+    if (bytes > this.maxBytes) throw this.#limits.answerTooLarge(this.maxBytes);
     if (bytes > 0 && this.#budget?.take(bytes) === false) {
       return this.#budget.wait(bytes).then(() => {
         this.#heldBytes = bytes;

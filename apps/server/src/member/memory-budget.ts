@@ -14,6 +14,10 @@ const MIB = 1024 * 1024;
 const NO_LIMIT: Memory = { heapBytes: Number.POSITIVE_INFINITY, totalBytes: Number.POSITIVE_INFINITY };
 /** One write may take this share of the limit in addition to the state. */
 const SHARE = 0.5;
+/** The state and one deletion may take this share together. The deletion may always take the least share. */
+const DELETION_SHARE = { withState: 1.6, least: 0.25 };
+/** A deletion of all keys takes less than this many times their memory in the state. */
+const DELETION_FACTOR = 2;
 /**
  * A compaction keeps the deletions of its own revision, and only a write makes a later one. So deleted keys count less:
  * deleting all keys and compacting must free enough memory for that write.
@@ -93,8 +97,15 @@ export class MemoryBudget {
     return this.#isRefused(this.#fullTable(command, request)) ? RpcError.from(etcdErrors.noSpace) : null;
   }
 
+  /** False if even a deletion of all keys fits, so that deletions need not be counted. */
+  get limitsDeletions(): boolean {
+    return this.#excessOfDeletion(DELETION_FACTOR * this.#deps.state.mvcc.memory().totalBytes) !== null;
+  }
+
   /** Throws an RpcError if a write would need too much memory on the members that do not answer it. */
-  demandOfVoters({ responseBytes, rewrittenBytes }: WriteSize): void {
+  demandOfVoters({ responseBytes, rewrittenBytes, deletionBytes }: WriteSize): void {
+    const deletion = deletionBytes > 0 ? this.#excessOfDeletion(deletionBytes) : null;
+    if (deletion !== null) throw tooLarge(`the state and this deletion would take ${deletion}`);
     const rewritten =
       rewrittenBytes > 0 ? this.#excessOfAny({ heapBytes: 0, totalBytes: rewrittenBytes }, SHARE) : null;
     if (rewritten !== null) throw tooLarge(`the values that ignore_value keeps would take ${rewritten}`);
@@ -103,11 +114,16 @@ export class MemoryBudget {
     if (excess !== null) throw tooLarge(`the answer would take ${excess}`);
   }
 
-  /** `bytes` is what the answer needs at least. */
-  answerTooLarge(bytes: number, maxBytes: number): RpcError {
+  answerTooLarge(maxBytes: number): RpcError {
     const member = this.#nameOf(this.own.memberId);
-    const excess = `${inMib(bytes)} of memory or more, and member ${member} has ${inMib(maxBytes)} for one answer`;
+    const excess = `more than the ${inMib(maxBytes)} of memory that member ${member} has for one answer`;
     return tooLarge(`the answer would take ${excess}: ${TOTAL.remedy}`);
+  }
+
+  #excessOfDeletion(bytes: number): string | null {
+    if (this.#excessOfAny({ heapBytes: 0, totalBytes: bytes }, DELETION_SHARE.least) === null) return null;
+    const totalBytes = bytes + this.#deps.state.mvcc.memory().totalBytes;
+    return this.#excessOfAny({ heapBytes: 0, totalBytes }, DELETION_SHARE.withState);
   }
 
   #counted(): Memory {

@@ -82,12 +82,24 @@ it('users and roles have a limit of their own, whatever the heap', () => {
 describe('a write that is large for another voter', () => {
   const ladder = { memoryLimits: [{ memberId: 2, heapBytes: MIB, totalBytes: MIB }] };
   const demand = (version: number, size: Partial<WriteSize>) => () =>
-    roomOf(mvcc, undefined, { ladder, version }).demandOfVoters({ responseBytes: 0, rewrittenBytes: 0, ...size });
+    roomOf(mvcc, undefined, { ladder, version }).demandOfVoters({
+      responseBytes: 0,
+      rewrittenBytes: 0,
+      deletionBytes: 0,
+      ...size,
+    });
 
   it('by its answer is refused only while that voter may build every answer', () => {
     expect(demand(5, { responseBytes: MIB })).toThrow(/the answer would take .* member 0*2 has 0.5 MiB/);
     expect(demand(5, { responseBytes: MIB / 4 })).not.toThrow();
     expect(demand(6, { responseBytes: MIB })).not.toThrow();
+  });
+
+  it('by its deletions is refused if they do not fit beside the state, unless they are few', () => {
+    expect(demand(6, { deletionBytes: MIB })).not.toThrow();
+    mvcc.put(PutRequest.create({ key: Buffer.alloc(MIB, 'k') }));
+    expect(demand(6, { deletionBytes: MIB / 2 })).toThrow(/the state and this deletion would take .* has 1.6 MiB/);
+    expect(demand(6, { deletionBytes: MIB / 4 })).not.toThrow();
   });
 
   it('by the values that it writes again is always refused', () => {

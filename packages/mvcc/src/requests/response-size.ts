@@ -16,6 +16,8 @@ export interface WriteSize {
   readonly responseBytes: number;
   /** The values that puts with `ignoreValue` write again. Every member holds them until its next flush. */
   readonly rewrittenBytes: number;
+  /** What the deletions of ranges take on every member until they are on its disk. 0 if they are not counted. */
+  readonly deletionBytes: number;
 }
 
 /** Each `yield` ends a step. The state may change between two steps. */
@@ -23,20 +25,29 @@ type Counting<Result> = Generator<undefined, Result>;
 
 /** Some versions, as results. */
 interface Results {
+  count: number;
   bytes: number;
   largestBytes: number;
 }
 
 type Span = Pick<RangeRequest, 'key' | 'rangeEnd'> & { readonly keysOnly?: boolean };
 
+/** A tombstone is in the unflushed records, in the batch of the flush, and in the store's table in memory. */
+const DELETION = { key: 170, keyByte: 3 };
+
 /** The count ends early once the response exceeds `maxBytes`. */
-export function measureWrite(state: KvState, request: TxnRequest, maxBytes: number): Counting<WriteSize> {
-  return new WriteCount(state, maxBytes).ofTxn(request);
+export function measureWrite(
+  state: KvState,
+  request: TxnRequest,
+  maxBytes: number,
+  countsDeletions: boolean,
+): Counting<WriteSize> {
+  return new WriteCount(state, maxBytes, countsDeletions).ofTxn(request);
 }
 
 class WriteCount {
   /** The puts that were seen so far. Any later range may find them. */
-  private readonly puts: Results = { bytes: 0, largestBytes: 0 };
+  private readonly puts: Results = { count: 0, bytes: 0, largestBytes: 0 };
   /** A deletion was seen so far. */
   private deletes = false;
   private visited = 0;
@@ -44,6 +55,7 @@ class WriteCount {
   constructor(
     private readonly state: KvState,
     private readonly maxBytes: number,
+    private readonly countsDeletions: boolean,
   ) {}
 
   *ofTxn({ success, failure }: TxnRequest): Counting<WriteSize> {
@@ -51,17 +63,19 @@ class WriteCount {
     return {
       responseBytes: Math.max(one.responseBytes, other.responseBytes),
       rewrittenBytes: Math.max(one.rewrittenBytes, other.rewrittenBytes),
+      deletionBytes: Math.max(one.deletionBytes, other.deletionBytes),
     };
   }
 
   private *ofOps(ops: readonly RequestOp[]): Counting<WriteSize> {
-    let [responseBytes, rewrittenBytes] = [0, 0];
+    let [responseBytes, rewrittenBytes, deletionBytes] = [0, 0, 0];
     for (const { requestPut, requestDeleteRange, requestRange, requestTxn } of ops) {
       if (responseBytes > this.maxBytes) break;
       if (requestTxn !== undefined) {
         const nested = yield* this.ofTxn(requestTxn);
         responseBytes += nested.responseBytes;
         rewrittenBytes += nested.rewrittenBytes;
+        deletionBytes += nested.deletionBytes;
       } else if (requestPut !== undefined) {
         const { key, value, prevKv, ignoreValue } = requestPut;
         const previousBytes = prevKv || ignoreValue ? this.sizeOfKey(key) : 0;
@@ -70,13 +84,19 @@ class WriteCount {
         add(this.puts, ignoreValue ? previousBytes : putSize(key, value));
       } else if (requestDeleteRange !== undefined) {
         this.deletes = true;
+        if (this.countsDeletions) deletionBytes += yield* this.ofDeletion(requestDeleteRange);
         if (!requestDeleteRange.prevKv) continue;
         responseBytes += (yield* this.ofSpan(requestDeleteRange, 0, Number.POSITIVE_INFINITY)).bytes;
       } else if (requestRange !== undefined && !requestRange.countOnly) {
         responseBytes += yield* this.ofRange(requestRange);
       }
     }
-    return { responseBytes, rewrittenBytes };
+    return { responseBytes, rewrittenBytes, deletionBytes };
+  }
+
+  private *ofDeletion({ key, rangeEnd }: Span): Counting<number> {
+    const { count, bytes } = yield* this.ofSpan({ key, rangeEnd, keysOnly: true }, 0, 0, false);
+    return count * DELETION.key + (bytes - count * RESULT_BYTES) * DELETION.keyByte;
   }
 
   private *ofRange(request: RangeRequest): Counting<number> {
@@ -94,7 +114,7 @@ class WriteCount {
 
   /** With `isFromStart`, only the first `limit` keys count. Otherwise all do, and the caller applies the limit. */
   private *ofSpan(span: Span, revision: number, limit: number, isFromStart = true): Counting<Results> {
-    const results: Results = { bytes: 0, largestBytes: 0 };
+    const results: Results = { count: 0, bytes: 0, largestBytes: 0 };
     const from = keyOf(span.key);
     const to = span.rangeEnd.length === 0 ? `${from}\0` : endOf(span.rangeEnd);
     let cursor = new KeyCursor(this.state.index, from, to);
@@ -121,6 +141,7 @@ class WriteCount {
 }
 
 function add(results: Results, recordBytes: number): void {
+  results.count += 1;
   results.bytes += RESULT_BYTES + recordBytes;
   results.largestBytes = Math.max(results.largestBytes, RESULT_BYTES + recordBytes);
 }
