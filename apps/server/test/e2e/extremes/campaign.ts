@@ -1,5 +1,5 @@
 /** The tests of a campaign: one cluster, and one test for each seed. Twenty seeds in a row try every shape. */
-import { seededRandom, testSeed } from '@understudy/testbed';
+import { lacks, seededRandom, testSeed } from '@understudy/testbed';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { DATA_SHAPES, FIELD_SHAPES, type Shape } from './shapes.js';
 import { describeBurst, drawBurst, Site } from './site.js';
@@ -12,7 +12,7 @@ function shapesOf(seed: number): Shape[] {
 }
 
 export function describeCampaign({ seeds, smallKeys }: { readonly seeds: number; readonly smallKeys: number }): void {
-  describe.skipIf(process.platform !== 'linux')(
+  describe.skipIf(process.platform !== 'linux' || lacks('openssl'))(
     `machines in containers of 512 MiB with ${smallKeys} small keys`,
     () => {
       let site: Site;

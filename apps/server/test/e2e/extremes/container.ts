@@ -39,6 +39,16 @@ export class Container {
     new Worker(new URL('peak-memory.mjs', import.meta.url), { workerData }).on('error', () => undefined).unref();
   }
 
+  ready(): Promise<void> {
+    return this.member.process.answers(`${this.#metricsUrl}/readyz`);
+  }
+
+  /** Whether a linearizable read succeeds. A standby would redirect one without a token. */
+  async reads(): Promise<boolean> {
+    const request = { method: 'POST', headers: { authorization: 'none' }, body: '{"key":"AA=="}' };
+    return (await fetch(`${this.member.clientUrl}/v3/kv/range`, request)).ok;
+  }
+
   /** The usage since the last call. */
   async takeUsage(): Promise<Usage> {
     const turns = await readFile(this.#turnsFile, { encoding: 'latin1', flag: 'a+' });

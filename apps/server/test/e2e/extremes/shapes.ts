@@ -208,6 +208,7 @@ export const DATA_SHAPES: readonly Shape[] = [
   each(put, 'previous values', (call) => ({ key: largeKey(call), ignoreValue: true, prevKv: true })),
   each(put, 'kept values', (call) => ({ key: largeKey(call), ignoreValue: true })),
   same(deleteRange, 'a prefix', ({ pick }) => ({ ...within(pick(PREFIXES)), prevKv: pick([true, false]) })),
+  same(deleteRange, 'the most keys', () => within('small/')),
   each(deleteRange, 'large values', (call) => ({ key: largeKey(call), prevKv: true })),
   ...txnShapes('many ranges', (draw) => ({ success: Array(MAX_OPS).fill({ requestRange: anyRange(draw) }) })),
   ...txnShapes('sorted ranges', (draw) => ({ success: Array(8).fill({ requestRange: sortedRange(draw) }) })),

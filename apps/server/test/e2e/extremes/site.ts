@@ -1,8 +1,10 @@
 /** Three voters and a standby in containers, and the bursts of requests that they must survive. */
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createSecureContext, type SecureContext } from 'node:tls';
 import { Client } from '@understudy/client';
 import { ElectionService, isReadOnlyCall, KVService, LockService, WatchService } from '@understudy/protocol';
-import { TestCluster, type TestClusterOptions, waitUntil } from '@understudy/testbed';
+import { type Authority, TestCluster, type TestClusterOptions, waitUntil } from '@understudy/testbed';
 import { CONTAINER_MIB, Container, type Usage } from './container.js';
 import { Data, inParallel, keyOf, LARGE_VALUE, SCRATCH } from './data.js';
 import type { Draw, Shape } from './shapes.js';
@@ -32,6 +34,7 @@ const READS_HISTORY: ReadonlySet<object> = new Set([range, rangeStream, txn, Wat
 export interface Burst {
   readonly shape: Shape;
   readonly way: Way;
+  readonly usesTls: boolean;
   /** The index of the machine. The standby is the last. */
   readonly machine: number;
   readonly connections: number;
@@ -49,12 +52,20 @@ export interface Report {
 export function drawBurst(shape: Shape, pick: Draw['pick']): Burst {
   const way = pick(WAYS.filter((one) => one !== 'json' || shape.method.http.length > 0));
   const [connections, callsEach] = pick(CROWDS);
-  return { shape, way, machine: pick([0, 1, 2, 3]), connections, callsEach, stalls: pick([false, false, true]) };
+  return {
+    shape,
+    way,
+    machine: pick([0, 1, 2, 3]),
+    connections,
+    callsEach,
+    stalls: pick([false, false, true]),
+    usesTls: pick([false, false, true]),
+  };
 }
 
-export function describeBurst({ shape, way, machine, connections, callsEach, stalls }: Burst): string {
+export function describeBurst({ shape, way, usesTls, machine, connections, callsEach, stalls }: Burst): string {
   const clients = `${connections} x ${callsEach}${stalls ? ' stalled' : ''}`;
-  return `${shape.method.path} (${shape.name}), ${clients} by ${way} at n${machine + 1}`;
+  return `${shape.method.path} (${shape.name}), ${clients} by ${way}${usesTls ? ' with TLS' : ''} at n${machine + 1}`;
 }
 
 export class Site {
@@ -62,11 +73,12 @@ export class Site {
   readonly #containers: Container[] = [];
   readonly #client: Client;
   readonly #data: Data;
+  readonly #secureContext: SecureContext;
 
   static async start(smallKeys: number, options: TestClusterOptions = {}): Promise<Site> {
     // The test judges turns by their CPU time. An election on a busy machine would only disturb it.
     const flags = ['--election-timeout=5000', '--quota-backend-bytes=8000000000'];
-    const cluster = await TestCluster.prepare({ flags, ...options });
+    const cluster = await TestCluster.prepare({ flags, tls: true, ...options });
     const site = new Site(cluster, smallKeys);
     try {
       await site.#open();
@@ -79,16 +91,18 @@ export class Site {
 
   private constructor(cluster: TestCluster, smallKeys: number) {
     this.#cluster = cluster;
-    this.#client = new Client({ endpoints: cluster.endpoints }, { transport: 'grpc', timeoutMs: PATIENCE_MS });
+    const tls = { ca: readFileSync((cluster.ca as Authority).caFile, 'utf8') };
+    this.#secureContext = createSecureContext(tls);
+    this.#client = new Client({ endpoints: cluster.endpoints, tls }, { transport: 'grpc', timeoutMs: PATIENCE_MS });
     this.#data = new Data(this.#client, smallKeys);
   }
 
   async #open(): Promise<void> {
     for (const voter of this.#cluster.members) this.#containers.push(await Container.start(voter));
     await this.#cluster.leader();
-    const standby = await this.#cluster.prepareMachine('n4');
-    this.#containers.push(await Container.start(standby));
-    await standby.process.answers(`${standby.clientUrl}/readyz`);
+    const standby = await Container.start(await this.#cluster.prepareMachine('n4'));
+    this.#containers.push(standby);
+    await standby.ready();
   }
 
   async stop(): Promise<void> {
@@ -123,7 +137,7 @@ export class Site {
   }
 
   async #send(burst: Burst, draw: Draw): Promise<{ endings: Ending[]; mostWrites: number }> {
-    const { shape, way, machine, stalls } = burst;
+    const { shape, way, usesTls, machine, stalls } = burst;
     const { method } = shape;
     const messagesOf = shape.draw(draw);
     const first = messagesOf(0);
@@ -133,11 +147,12 @@ export class Site {
     );
     const count = Math.min(burst.connections, mostCalls);
     const callsEach = Math.min(burst.callsEach, Math.floor(mostCalls / count));
-    const url = this.#containers[machine]?.member.clientUrl as string;
+    const { clientUrl, tlsUrl = '' } = (this.#containers[machine] as Container).member;
+    const port = Number(new URL(usesTls ? tlsUrl : clientUrl).port);
     const connections: Connection[] = [];
     // A connection beyond the limit is refused.
     const open = () =>
-      dial(way, url, stalls).then(
+      dial(way, port, stalls, usesTls ? this.#secureContext : undefined).then(
         (connection) => connections.push(connection),
         () => undefined,
       );
@@ -170,11 +185,11 @@ export class Site {
   /** Waits until the machines have finished the burst's work, and have returned its memory to their budgets. */
   async #settle(): Promise<void> {
     for (const container of this.#containers) {
-      const { name, process, clientUrl } = container.member;
+      const { name, process } = container.member;
       const isIdle = async (): Promise<boolean> =>
         !process.running ||
         ((await container.metric('understudy_client_memory_bytes')) < IDLE_BYTES &&
-          (!this.#isWhole || (await fetch(`${clientUrl}/v3/kv/range`, { method: 'POST', body: '{"key":"AA=="}' })).ok));
+          (!this.#isWhole || (await container.reads())));
       await waitUntil(`${name} is idle`, isIdle, PATIENCE_MS);
     }
   }

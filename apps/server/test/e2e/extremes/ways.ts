@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { Agent, request as httpRequest } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls, type SecureContext } from 'node:tls';
 import {
   ClientSession,
   encodeGrpcMessage,
@@ -54,10 +55,21 @@ const asGrpc = cached((type, message) => encodeGrpcMessage(type, message));
 const asJson = cached((type, message) => Buffer.from(stringifyJson(type, message)));
 const asProtobuf = cached((type, message) => type.encode(message));
 
-/** A client that `stalls` reads no answers. Rejects if the server does not accept the connection. */
-export async function dial(way: Way, url: string, stalls: boolean): Promise<Connection> {
-  const socket = connect(Number(new URL(url).port), '127.0.0.1');
-  await once(socket, 'connect');
+/**
+ * A client that `stalls` reads no answers. With `secureContext`, it uses TLS. Rejects if the server does not accept the
+ * connection.
+ */
+export async function dial(
+  way: Way,
+  port: number,
+  stalls: boolean,
+  secureContext?: SecureContext,
+): Promise<Connection> {
+  const address = { host: '127.0.0.1', port };
+  // The protocols get the open socket, so their URL need not name TLS.
+  const url = `http://${address.host}:${port}`;
+  const socket = secureContext ? connectTls({ ...address, secureContext }) : connect(address);
+  await once(socket, secureContext ? 'secureConnect' : 'connect');
   socket.on('error', () => undefined);
   return { grpc: overGrpc, json: overJson, websocket: overWebSocket }[way](socket, url, stalls);
 }
