@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 const STATUS_FILE = '/proc/self/status';
 const HAS_STATUS_FILE = existsSync(STATUS_FILE);
 /** What is kept free for small calls, for peers and for garbage. */
-const RESERVED_BYTES = 96 * 1024 * 1024;
+const RESERVED_BYTES = 128 * 1024 * 1024;
 /** A measurement is used for this long. */
 const FRESH_MS = 10;
 

@@ -6,9 +6,11 @@ import type { Memory } from '@understudy/mvcc';
 
 /** Below this limit for the state, the old generation has no capacity for a young one of the usual size. */
 const SMALL_HEAP_BYTES = 16 * 1024 * 1024;
+/** The limit for the state in a container of some 700 MiB. */
+const SMALL_CONTAINER_BYTES = 256 * 1024 * 1024;
 
 /** The flags to set. Those that `nodeOptions` has already are left as they are. */
-export function heapFlags({ heapBytes }: Memory, nodeOptions: string): string[] {
+export function heapFlags({ heapBytes, totalBytes }: Memory, nodeOptions: string): string[] {
   const flags = [
     // By itself, V8 collects the old generation every few seconds under few writes, with threads that compete with the
     // commits. Buffers count as growth, and young ones are collected only at 32 MiB. With less headroom than that, a load of
@@ -20,6 +22,8 @@ export function heapFlags({ heapBytes }: Memory, nodeOptions: string): string[] 
     '--no-allocation-site-pretenuring',
     // If the young generation does not fit into what is free in the old one, V8 collects both each time.
     ...(heapBytes < SMALL_HEAP_BYTES ? ['--semi-space-growth-factor=1'] : []),
+    // On a busy machine, the thread that frees dead buffers falls behind by more than a small container has to spare.
+    ...(totalBytes < SMALL_CONTAINER_BYTES ? ['--no-concurrent-array-buffer-sweeping'] : []),
   ];
   const given = nodeOptions.replaceAll('_', '-');
   return flags.filter((flag) => !given.includes(flag.replace(/^--(no-)?|=.*/g, '')));

@@ -35,7 +35,7 @@ export const GUARANTEED: Readonly<AreaBytes> = [1 / 8, 3 / 8, 9 / 16, 1 / 8, 3 /
 export const MOST: Readonly<AreaBytes> = [1 / 8, 1 / 2, 3 / 4, 1 / 8, 3 / 4, 1 / 2];
 /** What one connection can have of an area. For calls, it is less than the guarantee, which leaves some to others. */
 export const SHARE: Readonly<AreaBytes> = [1 / 16, 1 / 4, 17 / 32, 1 / 4, 9 / 16, 1 / 2];
-/** Beyond this, requests and answers also need memory that the process really has. */
+/** Beyond this part in one area, whatever is large also needs memory that the process really has. */
 export const UNCHECKED = 1 / 8;
 /** The largest answer. It fits into the share of a connection that has a few streams stalled. */
 export const LARGEST_ANSWER = 1 / 2;

@@ -10,7 +10,7 @@ import { AbuseLog } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
 import { Area, type AreaBytes, GUARANTEED, KeptUpTo, MOST, SHARE, STALLED, UNCHECKED, usedOf } from './areas.js';
 import { ConnectionMemory } from './connection-memory.js';
-import { CONNECTION_BYTES, REAL_FACTOR, TLS_BYTES } from './costs.js';
+import { CONNECTION_BYTES, REAL_FACTOR, SMALL_BYTES, TLS_BYTES } from './costs.js';
 import { IntakePace } from './intake-pace.js';
 import { type Shortage, type Waiter, WaitQueue } from './wait-queue.js';
 
@@ -120,7 +120,8 @@ export class Budget {
   }
 
   mayKeep(bytes: number, upTo: number): boolean {
-    return this.#used[Area.kept] + bytes <= upTo * this.bytes;
+    const used = this.#used[Area.kept];
+    return used + bytes <= upTo * this.bytes && (bytes <= SMALL_BYTES || this.#isFree(used, bytes));
   }
 
   /** Whether the bytes fit now. Unless `mayPass`, they do not while others wait for the area. */
@@ -149,7 +150,12 @@ export class Budget {
     const used = usedOf(this.#used, area);
     const part = (used + bytes) / this.bytes;
     const isInLimits = part <= GUARANTEED[area] || (part <= MOST[area] && this.#total + bytes <= this.bytes);
-    return isInLimits && (used <= UNCHECKED * this.bytes || REAL_FACTOR * (used + bytes) <= this.#freeBytes());
+    return isInLimits && this.#isFree(used, bytes);
+  }
+
+  /** Whether the process really has the memory to add `bytes` to an area that holds `used`. */
+  #isFree(used: number, bytes: number): boolean {
+    return used <= UNCHECKED * this.bytes || REAL_FACTOR * (used + bytes) <= this.#freeBytes();
   }
 
   /** Counts bytes, whether or not they fit. A negative number returns them. */
