@@ -52,6 +52,7 @@ jobs:
           - scenarios
           - ladder
           - faults
+          - extremes
           - backups
           - migrations
           - hosts

@@ -41,7 +41,7 @@ it('a checkpoint has every table, and loses the rows of a removed member', () =>
 });
 
 it('a checkpoint of a later format is refused', () => {
-  expect(() => new CheckpointTables(withMember().encode(META).with(0, 3))).toThrow('has version 3');
+  expect(() => new CheckpointTables(withMember().encode(META).with(0, 4))).toThrow('has version 4');
 });
 
 it.each([

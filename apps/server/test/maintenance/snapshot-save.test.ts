@@ -25,8 +25,8 @@ it('a snapshot is aborted and released when its client reads nothing for a minut
     header: () => ({}),
   };
   const sink = { send: () => false, end: vi.fn() };
-  const addStream = (method: unknown, open: (to: typeof sink) => TypedStreamHandler<SnapshotRequest>) =>
-    method === MaintenanceService.methods.snapshot && open(sink).onMessage({});
+  const addStream = (method: unknown, open: (to: typeof sink, call: object) => TypedStreamHandler<SnapshotRequest>) =>
+    method === MaintenanceService.methods.snapshot && open(sink, {}).onMessage({});
   addSnapshotService(
     { addStream } as unknown as ServiceTableBuilder,
     { member, access: { demand() {} } } as unknown as AuthDeps,

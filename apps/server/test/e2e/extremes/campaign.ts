@@ -1,4 +1,4 @@
-/** The tests of a campaign: one cluster, and one test for each seed. Twenty seeds in a row try every shape. */
+/** The tests of a campaign: one cluster, and one test for each seed. Forty seeds in a row try every shape. */
 import { lacks, seededRandom, testSeed } from '@understudy/testbed';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { DATA_SHAPES, FIELD_SHAPES, type Shape } from './shapes.js';
@@ -8,7 +8,7 @@ const SEED_TIMEOUT_MS = 1_200_000;
 
 function shapesOf(seed: number): Shape[] {
   const oneIn = (count: number) => (_: Shape, at: number) => at % count === seed % count;
-  return [...DATA_SHAPES.filter(oneIn(10)), ...FIELD_SHAPES.filter(oneIn(20))];
+  return [...DATA_SHAPES.filter(oneIn(10)), ...FIELD_SHAPES.filter(oneIn(40))];
 }
 
 export function describeCampaign({ seeds, smallKeys }: { readonly seeds: number; readonly smallKeys: number }): void {

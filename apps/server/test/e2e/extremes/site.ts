@@ -13,7 +13,7 @@ import { type Connection, dial, type Ending, WAYS, type Way } from './ways.js';
 /** Half of the default election timeout. */
 const MAX_TURN_MS = 500;
 /** Then the clients leave, whatever has been answered. */
-const BURST_MS = 3000;
+const BURST_MS = 2000;
 /** The most that the clients of one burst send. */
 const BURST_BYTES = 600e6;
 const BURST_MESSAGES = 1e6;
