@@ -1,4 +1,5 @@
 /** What one connection holds of the memory budget, and when its client last did something to return it. */
+import { errorMonitor } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { addressOf } from '../calls/abuse-log.js';
@@ -41,7 +42,9 @@ export class ConnectionMemory {
         () => this.progressed(),
       );
     if (socket.destroyed) this.#close();
-    socket.on('end', () => budget.pace.received());
+    // Thousands of clients may leave at once, too.
+    const left = (): void => budget.pace.received();
+    socket.on('end', left).on(errorMonitor, left);
     socket.on('drain', () => this.refresh()).on('close', () => this.#close());
   }
 
