@@ -51,7 +51,9 @@ node.on('tick', () => autopilot.tick(performance.now()));
 async function answer(method = 'GET', name = '', owner = ''): Promise<unknown> {
   if (method === 'PUT') return node.propose(Buffer.from(JSON.stringify([name, owner])));
   await node.readBarrier();
-  return name === '' ? { leader: node.leader, voters: node.confState.voters } : owners.get(name);
+  if (name !== '') return owners.get(name);
+  // During a replacement, the former voters still count.
+  return { leader: node.leader, voters: [...new Set([...node.confState.voters, ...node.confState.votersOutgoing])] };
 }
 const NO_LEADER = 'this machine stands by, or cannot reach a leader; ask another one';
 createServer((request, response) => {

@@ -97,6 +97,8 @@ test('standbys replace two lost leaders, and every claim stays', { timeout: 600_
       return !status.voters.includes(leader) && status;
     }));
     expect(voters).toHaveLength(3);
+    // A voter that has not applied the end of the replacement would still need a majority of the former voters.
+    for (const id of voters) expect((await waitUntil('it is up to date', machine(id).status)).voters).toEqual(voters);
   }
 
   expect(voters).toEqual(IDS.filter((id) => !lost.includes(id)));
