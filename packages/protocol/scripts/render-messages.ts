@@ -139,8 +139,8 @@ function renderResult(fields: readonly FieldModel[]): string {
 }
 
 function renderDescriptor(field: FieldModel): string {
-  const names = `'${field.name}', '${field.jsonName}', '${field.localName}'`;
   const rest = [
+    field.localName === field.jsonName ? '' : `localName: '${field.localName}'`,
     field.repeated ? 'repeated: true' : '',
     field.oneof === undefined ? '' : `oneof: '${field.oneof}'`,
     field.type === 'enum' ? `enumType: ${field.ref ?? ''}Enum` : '',
@@ -148,7 +148,7 @@ function renderDescriptor(field: FieldModel): string {
   ].filter((part) => part !== '');
   const last = rest.length === 0 ? '' : `, { ${rest.join(', ')} }`;
   // The annotation lets a bundler drop the messages that a program does not use.
-  return `/* @__PURE__ */ describeField(${field.number}, ${names}, '${field.type}'${last}),`;
+  return `/* @__PURE__ */ describeField(${field.number}, '${field.name}', '${field.type}'${last}),`;
 }
 
 function renderComment(comment: string | undefined): string {

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import protobuf from 'protobufjs';
 import type { FieldType } from '../src/message-type.js';
+import { jsonNameOf } from '../src/message-type.js';
 import type { MethodPermission } from '../src/service.js';
 import { methodIds } from './method-ids.js';
 import { permissions } from './permissions.js';
@@ -86,11 +87,6 @@ export function localNameOf(name: string): string {
   return words
     .map((word, at) => (at === 0 ? '' : (word[0] ?? '').toUpperCase()) + word.slice(at === 0 ? 0 : 1).toLowerCase())
     .join('');
-}
-
-/** protobuf's rule: an underscore goes, and the letter after it becomes a capital. */
-export function jsonNameOf(name: string): string {
-  return name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
 function plainName(object: protobuf.ReflectionObject): string {

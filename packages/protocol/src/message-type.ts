@@ -60,21 +60,27 @@ export interface MessageType<T extends object> {
 }
 
 interface FieldTraits {
+  /** Default: the JSON name. */
+  readonly localName?: string;
   readonly repeated?: boolean;
   readonly oneof?: string;
   readonly enumType?: EnumDescriptor;
   readonly messageType?: () => MessageType<object>;
 }
 
+/** protobuf's rule: an underscore goes, and the letter after it becomes a capital. */
+export function jsonNameOf(name: string): string {
+  return name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+}
+
 /** One field's description; for generated code. */
 export function describeField(
   number: number,
   name: string,
-  jsonName: string,
-  localName: string,
   type: FieldType,
   traits: FieldTraits = {},
 ): FieldDescriptor {
-  const { repeated = false, oneof, enumType, messageType } = traits;
+  const jsonName = jsonNameOf(name);
+  const { localName = jsonName, repeated = false, oneof, enumType, messageType } = traits;
   return { number, name, jsonName, localName, type, repeated, oneof, enumType, messageType };
 }

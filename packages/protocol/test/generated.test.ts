@@ -3,8 +3,9 @@ import protobuf from 'protobufjs';
 import { expect, it } from 'vitest';
 import { generate } from '../scripts/generator.js';
 import { methodIds } from '../scripts/method-ids.js';
-import { jsonNameOf, localNameOf, permissionOf } from '../scripts/schema.js';
+import { localNameOf, permissionOf } from '../scripts/schema.js';
 import { findMethodByHttpPath, findMethodById, findMethodByPath, KVService, methods, services } from '../src/index.js';
+import { jsonNameOf } from '../src/message-type.js';
 
 it('src/gen is what the generator makes of proto/ (if this fails: pnpm generate)', () => {
   const target = new URL('../src/gen/', import.meta.url);

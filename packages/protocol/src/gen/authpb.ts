@@ -55,7 +55,7 @@ export function readUserAddOptions(r: WireReader, end: number): UserAddOptions {
 
 export const UserAddOptions: MessageType<UserAddOptions> = {
   typeName: 'authpb.UserAddOptions',
-  fields: [/* @__PURE__ */ describeField(1, 'no_password', 'noPassword', 'noPassword', 'bool')],
+  fields: [/* @__PURE__ */ describeField(1, 'no_password', 'bool')],
   create(init?: Partial<UserAddOptions>): UserAddOptions {
     return { noPassword: init?.noPassword ?? false };
   },
@@ -145,10 +145,10 @@ export function readUser(r: WireReader, end: number): User {
 export const User: MessageType<User> = {
   typeName: 'authpb.User',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'roles', 'roles', 'roles', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'options', 'options', 'options', 'message', { messageType: () => UserAddOptions }),
+    /* @__PURE__ */ describeField(1, 'name', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'password', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'options', 'message', { messageType: () => UserAddOptions }),
   ],
   create(init?: Partial<User>): User {
     return {
@@ -233,9 +233,9 @@ export function readPermission(r: WireReader, end: number): Permission {
 export const Permission: MessageType<Permission> = {
   typeName: 'authpb.Permission',
   fields: [
-    /* @__PURE__ */ describeField(1, 'permType', 'permType', 'permType', 'enum', { enumType: PermissionTypeEnum }),
-    /* @__PURE__ */ describeField(2, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'permType', 'enum', { enumType: PermissionTypeEnum }),
+    /* @__PURE__ */ describeField(2, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'range_end', 'bytes'),
   ],
   create(init?: Partial<Permission>): Permission {
     return { permType: init?.permType ?? 0, key: init?.key ?? EMPTY_BYTES, rangeEnd: init?.rangeEnd ?? EMPTY_BYTES };
@@ -305,11 +305,8 @@ export function readRole(r: WireReader, end: number): Role {
 export const Role: MessageType<Role> = {
   typeName: 'authpb.Role',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'keyPermission', 'keyPermission', 'keyPermission', 'message', {
-      repeated: true,
-      messageType: () => Permission,
-    }),
+    /* @__PURE__ */ describeField(1, 'name', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'keyPermission', 'message', { repeated: true, messageType: () => Permission }),
   ],
   create(init?: Partial<Role>): Role {
     return { name: init?.name ?? EMPTY_BYTES, keyPermission: init?.keyPermission ?? [] };

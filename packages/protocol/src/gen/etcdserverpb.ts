@@ -213,10 +213,10 @@ export function readResponseHeader(r: WireReader, end: number): ResponseHeader {
 export const ResponseHeader: MessageType<ResponseHeader> = {
   typeName: 'etcdserverpb.ResponseHeader',
   fields: [
-    /* @__PURE__ */ describeField(1, 'cluster_id', 'clusterId', 'clusterId', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'member_id', 'memberId', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'raft_term', 'raftTerm', 'raftTerm', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'cluster_id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'member_id', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'raft_term', 'uint64'),
   ],
   create(init?: Partial<ResponseHeader>): ResponseHeader {
     return {
@@ -419,19 +419,19 @@ export function readRangeRequest(r: WireReader, end: number): RangeRequest {
 export const RangeRequest: MessageType<RangeRequest> = {
   typeName: 'etcdserverpb.RangeRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'limit', 'limit', 'limit', 'int64'),
-    /* @__PURE__ */ describeField(4, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(5, 'sort_order', 'sortOrder', 'sortOrder', 'enum', { enumType: SortOrderEnum }),
-    /* @__PURE__ */ describeField(6, 'sort_target', 'sortTarget', 'sortTarget', 'enum', { enumType: SortTargetEnum }),
-    /* @__PURE__ */ describeField(7, 'serializable', 'serializable', 'serializable', 'bool'),
-    /* @__PURE__ */ describeField(8, 'keys_only', 'keysOnly', 'keysOnly', 'bool'),
-    /* @__PURE__ */ describeField(9, 'count_only', 'countOnly', 'countOnly', 'bool'),
-    /* @__PURE__ */ describeField(10, 'min_mod_revision', 'minModRevision', 'minModRevision', 'int64'),
-    /* @__PURE__ */ describeField(11, 'max_mod_revision', 'maxModRevision', 'maxModRevision', 'int64'),
-    /* @__PURE__ */ describeField(12, 'min_create_revision', 'minCreateRevision', 'minCreateRevision', 'int64'),
-    /* @__PURE__ */ describeField(13, 'max_create_revision', 'maxCreateRevision', 'maxCreateRevision', 'int64'),
+    /* @__PURE__ */ describeField(1, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'range_end', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'limit', 'int64'),
+    /* @__PURE__ */ describeField(4, 'revision', 'int64'),
+    /* @__PURE__ */ describeField(5, 'sort_order', 'enum', { enumType: SortOrderEnum }),
+    /* @__PURE__ */ describeField(6, 'sort_target', 'enum', { enumType: SortTargetEnum }),
+    /* @__PURE__ */ describeField(7, 'serializable', 'bool'),
+    /* @__PURE__ */ describeField(8, 'keys_only', 'bool'),
+    /* @__PURE__ */ describeField(9, 'count_only', 'bool'),
+    /* @__PURE__ */ describeField(10, 'min_mod_revision', 'int64'),
+    /* @__PURE__ */ describeField(11, 'max_mod_revision', 'int64'),
+    /* @__PURE__ */ describeField(12, 'min_create_revision', 'int64'),
+    /* @__PURE__ */ describeField(13, 'max_create_revision', 'int64'),
   ],
   create(init?: Partial<RangeRequest>): RangeRequest {
     return {
@@ -548,11 +548,11 @@ export function readRangeResponse(r: WireReader, end: number): RangeResponse {
 export const RangeResponse: MessageType<RangeResponse> = {
   typeName: 'etcdserverpb.RangeResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'kvs', 'kvs', 'kvs', 'message', { repeated: true, messageType: () => KeyValue }),
-    /* @__PURE__ */ describeField(3, 'more', 'more', 'more', 'bool'),
-    /* @__PURE__ */ describeField(4, 'count', 'count', 'count', 'int64'),
-    /* @__PURE__ */ describeField(1000, 'staleness_ms', 'stalenessMs', 'stalenessMs', 'uint64', { oneof: 'bound' }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'kvs', 'message', { repeated: true, messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(3, 'more', 'bool'),
+    /* @__PURE__ */ describeField(4, 'count', 'int64'),
+    /* @__PURE__ */ describeField(1000, 'staleness_ms', 'uint64', { oneof: 'bound' }),
   ],
   create(init?: Partial<RangeResponse>): RangeResponse {
     return {
@@ -619,11 +619,7 @@ export function readRangeStreamResponse(r: WireReader, end: number): RangeStream
 
 export const RangeStreamResponse: MessageType<RangeStreamResponse> = {
   typeName: 'etcdserverpb.RangeStreamResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'range_response', 'rangeResponse', 'rangeResponse', 'message', {
-      messageType: () => RangeResponse,
-    }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'range_response', 'message', { messageType: () => RangeResponse })],
   create(init?: Partial<RangeStreamResponse>): RangeStreamResponse {
     return { rangeResponse: init?.rangeResponse };
   },
@@ -735,12 +731,12 @@ export function readPutRequest(r: WireReader, end: number): PutRequest {
 export const PutRequest: MessageType<PutRequest> = {
   typeName: 'etcdserverpb.PutRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'lease', 'lease', 'lease', 'exact64'),
-    /* @__PURE__ */ describeField(4, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
-    /* @__PURE__ */ describeField(5, 'ignore_value', 'ignoreValue', 'ignoreValue', 'bool'),
-    /* @__PURE__ */ describeField(6, 'ignore_lease', 'ignoreLease', 'ignoreLease', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'value', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(4, 'prev_kv', 'bool'),
+    /* @__PURE__ */ describeField(5, 'ignore_value', 'bool'),
+    /* @__PURE__ */ describeField(6, 'ignore_lease', 'bool'),
   ],
   create(init?: Partial<PutRequest>): PutRequest {
     return {
@@ -818,8 +814,8 @@ export function readPutResponse(r: WireReader, end: number): PutResponse {
 export const PutResponse: MessageType<PutResponse> = {
   typeName: 'etcdserverpb.PutResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'prev_kv', 'prevKv', 'prevKv', 'message', { messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'prev_kv', 'message', { messageType: () => KeyValue }),
   ],
   create(init?: Partial<PutResponse>): PutResponse {
     return { header: init?.header, prevKv: init?.prevKv };
@@ -899,9 +895,9 @@ export function readDeleteRangeRequest(r: WireReader, end: number): DeleteRangeR
 export const DeleteRangeRequest: MessageType<DeleteRangeRequest> = {
   typeName: 'etcdserverpb.DeleteRangeRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'range_end', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'prev_kv', 'bool'),
   ],
   create(init?: Partial<DeleteRangeRequest>): DeleteRangeRequest {
     return { key: init?.key ?? EMPTY_BYTES, rangeEnd: init?.rangeEnd ?? EMPTY_BYTES, prevKv: init?.prevKv ?? false };
@@ -982,12 +978,9 @@ export function readDeleteRangeResponse(r: WireReader, end: number): DeleteRange
 export const DeleteRangeResponse: MessageType<DeleteRangeResponse> = {
   typeName: 'etcdserverpb.DeleteRangeResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'deleted', 'deleted', 'deleted', 'int64'),
-    /* @__PURE__ */ describeField(3, 'prev_kvs', 'prevKvs', 'prevKvs', 'message', {
-      repeated: true,
-      messageType: () => KeyValue,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'deleted', 'int64'),
+    /* @__PURE__ */ describeField(3, 'prev_kvs', 'message', { repeated: true, messageType: () => KeyValue }),
   ],
   create(init?: Partial<DeleteRangeResponse>): DeleteRangeResponse {
     return { header: init?.header, deleted: init?.deleted ?? 0, prevKvs: init?.prevKvs ?? [] };
@@ -1092,22 +1085,13 @@ export function readRequestOp(r: WireReader, end: number): RequestOp {
 export const RequestOp: MessageType<RequestOp> = {
   typeName: 'etcdserverpb.RequestOp',
   fields: [
-    /* @__PURE__ */ describeField(1, 'request_range', 'requestRange', 'requestRange', 'message', {
-      oneof: 'request',
-      messageType: () => RangeRequest,
-    }),
-    /* @__PURE__ */ describeField(2, 'request_put', 'requestPut', 'requestPut', 'message', {
-      oneof: 'request',
-      messageType: () => PutRequest,
-    }),
-    /* @__PURE__ */ describeField(3, 'request_delete_range', 'requestDeleteRange', 'requestDeleteRange', 'message', {
+    /* @__PURE__ */ describeField(1, 'request_range', 'message', { oneof: 'request', messageType: () => RangeRequest }),
+    /* @__PURE__ */ describeField(2, 'request_put', 'message', { oneof: 'request', messageType: () => PutRequest }),
+    /* @__PURE__ */ describeField(3, 'request_delete_range', 'message', {
       oneof: 'request',
       messageType: () => DeleteRangeRequest,
     }),
-    /* @__PURE__ */ describeField(4, 'request_txn', 'requestTxn', 'requestTxn', 'message', {
-      oneof: 'request',
-      messageType: () => TxnRequest,
-    }),
+    /* @__PURE__ */ describeField(4, 'request_txn', 'message', { oneof: 'request', messageType: () => TxnRequest }),
   ],
   create(init?: Partial<RequestOp>): RequestOp {
     return {
@@ -1217,22 +1201,16 @@ export function readResponseOp(r: WireReader, end: number): ResponseOp {
 export const ResponseOp: MessageType<ResponseOp> = {
   typeName: 'etcdserverpb.ResponseOp',
   fields: [
-    /* @__PURE__ */ describeField(1, 'response_range', 'responseRange', 'responseRange', 'message', {
+    /* @__PURE__ */ describeField(1, 'response_range', 'message', {
       oneof: 'response',
       messageType: () => RangeResponse,
     }),
-    /* @__PURE__ */ describeField(2, 'response_put', 'responsePut', 'responsePut', 'message', {
-      oneof: 'response',
-      messageType: () => PutResponse,
-    }),
-    /* @__PURE__ */ describeField(3, 'response_delete_range', 'responseDeleteRange', 'responseDeleteRange', 'message', {
+    /* @__PURE__ */ describeField(2, 'response_put', 'message', { oneof: 'response', messageType: () => PutResponse }),
+    /* @__PURE__ */ describeField(3, 'response_delete_range', 'message', {
       oneof: 'response',
       messageType: () => DeleteRangeResponse,
     }),
-    /* @__PURE__ */ describeField(4, 'response_txn', 'responseTxn', 'responseTxn', 'message', {
-      oneof: 'response',
-      messageType: () => TxnResponse,
-    }),
+    /* @__PURE__ */ describeField(4, 'response_txn', 'message', { oneof: 'response', messageType: () => TxnResponse }),
   ],
   create(init?: Partial<ResponseOp>): ResponseOp {
     return {
@@ -1399,17 +1377,15 @@ export function readCompare(r: WireReader, end: number): Compare {
 export const Compare: MessageType<Compare> = {
   typeName: 'etcdserverpb.Compare',
   fields: [
-    /* @__PURE__ */ describeField(1, 'result', 'result', 'result', 'enum', { enumType: CompareResultEnum }),
-    /* @__PURE__ */ describeField(2, 'target', 'target', 'target', 'enum', { enumType: CompareTargetEnum }),
-    /* @__PURE__ */ describeField(3, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'int64', { oneof: 'target_union' }),
-    /* @__PURE__ */ describeField(5, 'create_revision', 'createRevision', 'createRevision', 'int64', {
-      oneof: 'target_union',
-    }),
-    /* @__PURE__ */ describeField(6, 'mod_revision', 'modRevision', 'modRevision', 'int64', { oneof: 'target_union' }),
-    /* @__PURE__ */ describeField(7, 'value', 'value', 'value', 'bytes', { oneof: 'target_union' }),
-    /* @__PURE__ */ describeField(8, 'lease', 'lease', 'lease', 'exact64', { oneof: 'target_union' }),
-    /* @__PURE__ */ describeField(64, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'result', 'enum', { enumType: CompareResultEnum }),
+    /* @__PURE__ */ describeField(2, 'target', 'enum', { enumType: CompareTargetEnum }),
+    /* @__PURE__ */ describeField(3, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(4, 'version', 'int64', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(5, 'create_revision', 'int64', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(6, 'mod_revision', 'int64', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(7, 'value', 'bytes', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(8, 'lease', 'exact64', { oneof: 'target_union' }),
+    /* @__PURE__ */ describeField(64, 'range_end', 'bytes'),
   ],
   create(init?: Partial<Compare>): Compare {
     return {
@@ -1502,18 +1478,9 @@ export function readTxnRequest(r: WireReader, end: number): TxnRequest {
 export const TxnRequest: MessageType<TxnRequest> = {
   typeName: 'etcdserverpb.TxnRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'compare', 'compare', 'compare', 'message', {
-      repeated: true,
-      messageType: () => Compare,
-    }),
-    /* @__PURE__ */ describeField(2, 'success', 'success', 'success', 'message', {
-      repeated: true,
-      messageType: () => RequestOp,
-    }),
-    /* @__PURE__ */ describeField(3, 'failure', 'failure', 'failure', 'message', {
-      repeated: true,
-      messageType: () => RequestOp,
-    }),
+    /* @__PURE__ */ describeField(1, 'compare', 'message', { repeated: true, messageType: () => Compare }),
+    /* @__PURE__ */ describeField(2, 'success', 'message', { repeated: true, messageType: () => RequestOp }),
+    /* @__PURE__ */ describeField(3, 'failure', 'message', { repeated: true, messageType: () => RequestOp }),
   ],
   create(init?: Partial<TxnRequest>): TxnRequest {
     return { compare: init?.compare ?? [], success: init?.success ?? [], failure: init?.failure ?? [] };
@@ -1594,12 +1561,9 @@ export function readTxnResponse(r: WireReader, end: number): TxnResponse {
 export const TxnResponse: MessageType<TxnResponse> = {
   typeName: 'etcdserverpb.TxnResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'succeeded', 'succeeded', 'succeeded', 'bool'),
-    /* @__PURE__ */ describeField(3, 'responses', 'responses', 'responses', 'message', {
-      repeated: true,
-      messageType: () => ResponseOp,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'succeeded', 'bool'),
+    /* @__PURE__ */ describeField(3, 'responses', 'message', { repeated: true, messageType: () => ResponseOp }),
   ],
   create(init?: Partial<TxnResponse>): TxnResponse {
     return { header: init?.header, succeeded: init?.succeeded ?? false, responses: init?.responses ?? [] };
@@ -1668,10 +1632,7 @@ export function readCompactionRequest(r: WireReader, end: number): CompactionReq
 
 export const CompactionRequest: MessageType<CompactionRequest> = {
   typeName: 'etcdserverpb.CompactionRequest',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(2, 'physical', 'physical', 'physical', 'bool'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'revision', 'int64'), /* @__PURE__ */ describeField(2, 'physical', 'bool')],
   create(init?: Partial<CompactionRequest>): CompactionRequest {
     return { revision: init?.revision ?? 0, physical: init?.physical ?? false };
   },
@@ -1729,9 +1690,7 @@ export function readCompactionResponse(r: WireReader, end: number): CompactionRe
 
 export const CompactionResponse: MessageType<CompactionResponse> = {
   typeName: 'etcdserverpb.CompactionResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<CompactionResponse>): CompactionResponse {
     return { header: init?.header };
   },
@@ -1818,15 +1777,15 @@ export function readWatchRequest(r: WireReader, end: number): WatchRequest {
 export const WatchRequest: MessageType<WatchRequest> = {
   typeName: 'etcdserverpb.WatchRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'create_request', 'createRequest', 'createRequest', 'message', {
+    /* @__PURE__ */ describeField(1, 'create_request', 'message', {
       oneof: 'request_union',
       messageType: () => WatchCreateRequest,
     }),
-    /* @__PURE__ */ describeField(2, 'cancel_request', 'cancelRequest', 'cancelRequest', 'message', {
+    /* @__PURE__ */ describeField(2, 'cancel_request', 'message', {
       oneof: 'request_union',
       messageType: () => WatchCancelRequest,
     }),
-    /* @__PURE__ */ describeField(3, 'progress_request', 'progressRequest', 'progressRequest', 'message', {
+    /* @__PURE__ */ describeField(3, 'progress_request', 'message', {
       oneof: 'request_union',
       messageType: () => WatchProgressRequest,
     }),
@@ -1973,17 +1932,14 @@ export function readWatchCreateRequest(r: WireReader, end: number): WatchCreateR
 export const WatchCreateRequest: MessageType<WatchCreateRequest> = {
   typeName: 'etcdserverpb.WatchCreateRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'start_revision', 'startRevision', 'startRevision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'progress_notify', 'progressNotify', 'progressNotify', 'bool'),
-    /* @__PURE__ */ describeField(5, 'filters', 'filters', 'filters', 'enum', {
-      repeated: true,
-      enumType: FilterTypeEnum,
-    }),
-    /* @__PURE__ */ describeField(6, 'prev_kv', 'prevKv', 'prevKv', 'bool'),
-    /* @__PURE__ */ describeField(7, 'watch_id', 'watchId', 'watchId', 'wide64'),
-    /* @__PURE__ */ describeField(8, 'fragment', 'fragment', 'fragment', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'range_end', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'start_revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'progress_notify', 'bool'),
+    /* @__PURE__ */ describeField(5, 'filters', 'enum', { repeated: true, enumType: FilterTypeEnum }),
+    /* @__PURE__ */ describeField(6, 'prev_kv', 'bool'),
+    /* @__PURE__ */ describeField(7, 'watch_id', 'wide64'),
+    /* @__PURE__ */ describeField(8, 'fragment', 'bool'),
   ],
   create(init?: Partial<WatchCreateRequest>): WatchCreateRequest {
     return {
@@ -2050,7 +2006,7 @@ export function readWatchCancelRequest(r: WireReader, end: number): WatchCancelR
 
 export const WatchCancelRequest: MessageType<WatchCancelRequest> = {
   typeName: 'etcdserverpb.WatchCancelRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'watch_id', 'watchId', 'watchId', 'wide64')],
+  fields: [/* @__PURE__ */ describeField(1, 'watch_id', 'wide64')],
   create(init?: Partial<WatchCancelRequest>): WatchCancelRequest {
     return { watchId: init?.watchId ?? 0 };
   },
@@ -2223,17 +2179,14 @@ export function readWatchResponse(r: WireReader, end: number): WatchResponse {
 export const WatchResponse: MessageType<WatchResponse> = {
   typeName: 'etcdserverpb.WatchResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'watch_id', 'watchId', 'watchId', 'wide64'),
-    /* @__PURE__ */ describeField(3, 'created', 'created', 'created', 'bool'),
-    /* @__PURE__ */ describeField(4, 'canceled', 'canceled', 'canceled', 'bool'),
-    /* @__PURE__ */ describeField(5, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
-    /* @__PURE__ */ describeField(6, 'cancel_reason', 'cancelReason', 'cancelReason', 'string'),
-    /* @__PURE__ */ describeField(7, 'fragment', 'fragment', 'fragment', 'bool'),
-    /* @__PURE__ */ describeField(11, 'events', 'events', 'events', 'message', {
-      repeated: true,
-      messageType: () => Event,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'watch_id', 'wide64'),
+    /* @__PURE__ */ describeField(3, 'created', 'bool'),
+    /* @__PURE__ */ describeField(4, 'canceled', 'bool'),
+    /* @__PURE__ */ describeField(5, 'compact_revision', 'int64'),
+    /* @__PURE__ */ describeField(6, 'cancel_reason', 'string'),
+    /* @__PURE__ */ describeField(7, 'fragment', 'bool'),
+    /* @__PURE__ */ describeField(11, 'events', 'message', { repeated: true, messageType: () => Event }),
   ],
   create(init?: Partial<WatchResponse>): WatchResponse {
     return {
@@ -2313,8 +2266,8 @@ export function readLeaseGrantRequest(r: WireReader, end: number): LeaseGrantReq
 export const LeaseGrantRequest: MessageType<LeaseGrantRequest> = {
   typeName: 'etcdserverpb.LeaseGrantRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'TTL', 'TTL', 'ttl', 'int64'),
-    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
+    /* @__PURE__ */ describeField(1, 'TTL', 'int64', { localName: 'ttl' }),
+    /* @__PURE__ */ describeField(2, 'ID', 'exact64', { localName: 'id' }),
   ],
   create(init?: Partial<LeaseGrantRequest>): LeaseGrantRequest {
     return { ttl: init?.ttl ?? 0, id: init?.id ?? 0n };
@@ -2404,10 +2357,10 @@ export function readLeaseGrantResponse(r: WireReader, end: number): LeaseGrantRe
 export const LeaseGrantResponse: MessageType<LeaseGrantResponse> = {
   typeName: 'etcdserverpb.LeaseGrantResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
-    /* @__PURE__ */ describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
-    /* @__PURE__ */ describeField(4, 'error', 'error', 'error', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'ID', 'exact64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(3, 'TTL', 'int64', { localName: 'ttl' }),
+    /* @__PURE__ */ describeField(4, 'error', 'string'),
   ],
   create(init?: Partial<LeaseGrantResponse>): LeaseGrantResponse {
     return { header: init?.header, id: init?.id ?? 0n, ttl: init?.ttl ?? 0, error: init?.error ?? '' };
@@ -2465,7 +2418,7 @@ export function readLeaseRevokeRequest(r: WireReader, end: number): LeaseRevokeR
 
 export const LeaseRevokeRequest: MessageType<LeaseRevokeRequest> = {
   typeName: 'etcdserverpb.LeaseRevokeRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'exact64', { localName: 'id' })],
   create(init?: Partial<LeaseRevokeRequest>): LeaseRevokeRequest {
     return { id: init?.id ?? 0n };
   },
@@ -2523,9 +2476,7 @@ export function readLeaseRevokeResponse(r: WireReader, end: number): LeaseRevoke
 
 export const LeaseRevokeResponse: MessageType<LeaseRevokeResponse> = {
   typeName: 'etcdserverpb.LeaseRevokeResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<LeaseRevokeResponse>): LeaseRevokeResponse {
     return { header: init?.header };
   },
@@ -2593,8 +2544,8 @@ export function readLeaseCheckpoint(r: WireReader, end: number): LeaseCheckpoint
 export const LeaseCheckpoint: MessageType<LeaseCheckpoint> = {
   typeName: 'etcdserverpb.LeaseCheckpoint',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64'),
-    /* @__PURE__ */ describeField(2, 'remaining_TTL', 'remainingTTL', 'remainingTtl', 'int64'),
+    /* @__PURE__ */ describeField(1, 'ID', 'exact64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'remaining_TTL', 'int64', { localName: 'remainingTtl' }),
   ],
   create(init?: Partial<LeaseCheckpoint>): LeaseCheckpoint {
     return { id: init?.id ?? 0n, remainingTtl: init?.remainingTtl ?? 0 };
@@ -2654,10 +2605,7 @@ export function readLeaseCheckpointRequest(r: WireReader, end: number): LeaseChe
 export const LeaseCheckpointRequest: MessageType<LeaseCheckpointRequest> = {
   typeName: 'etcdserverpb.LeaseCheckpointRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'checkpoints', 'checkpoints', 'checkpoints', 'message', {
-      repeated: true,
-      messageType: () => LeaseCheckpoint,
-    }),
+    /* @__PURE__ */ describeField(1, 'checkpoints', 'message', { repeated: true, messageType: () => LeaseCheckpoint }),
   ],
   create(init?: Partial<LeaseCheckpointRequest>): LeaseCheckpointRequest {
     return { checkpoints: init?.checkpoints ?? [] };
@@ -2716,9 +2664,7 @@ export function readLeaseCheckpointResponse(r: WireReader, end: number): LeaseCh
 
 export const LeaseCheckpointResponse: MessageType<LeaseCheckpointResponse> = {
   typeName: 'etcdserverpb.LeaseCheckpointResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<LeaseCheckpointResponse>): LeaseCheckpointResponse {
     return { header: init?.header };
   },
@@ -2775,7 +2721,7 @@ export function readLeaseKeepAliveRequest(r: WireReader, end: number): LeaseKeep
 
 export const LeaseKeepAliveRequest: MessageType<LeaseKeepAliveRequest> = {
   typeName: 'etcdserverpb.LeaseKeepAliveRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'exact64', { localName: 'id' })],
   create(init?: Partial<LeaseKeepAliveRequest>): LeaseKeepAliveRequest {
     return { id: init?.id ?? 0n };
   },
@@ -2855,9 +2801,9 @@ export function readLeaseKeepAliveResponse(r: WireReader, end: number): LeaseKee
 export const LeaseKeepAliveResponse: MessageType<LeaseKeepAliveResponse> = {
   typeName: 'etcdserverpb.LeaseKeepAliveResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
-    /* @__PURE__ */ describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'ID', 'exact64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(3, 'TTL', 'int64', { localName: 'ttl' }),
   ],
   create(init?: Partial<LeaseKeepAliveResponse>): LeaseKeepAliveResponse {
     return { header: init?.header, id: init?.id ?? 0n, ttl: init?.ttl ?? 0 };
@@ -2926,8 +2872,8 @@ export function readLeaseTimeToLiveRequest(r: WireReader, end: number): LeaseTim
 export const LeaseTimeToLiveRequest: MessageType<LeaseTimeToLiveRequest> = {
   typeName: 'etcdserverpb.LeaseTimeToLiveRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64'),
-    /* @__PURE__ */ describeField(2, 'keys', 'keys', 'keys', 'bool'),
+    /* @__PURE__ */ describeField(1, 'ID', 'exact64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'keys', 'bool'),
   ],
   create(init?: Partial<LeaseTimeToLiveRequest>): LeaseTimeToLiveRequest {
     return { id: init?.id ?? 0n, keys: init?.keys ?? false };
@@ -3028,11 +2974,11 @@ export function readLeaseTimeToLiveResponse(r: WireReader, end: number): LeaseTi
 export const LeaseTimeToLiveResponse: MessageType<LeaseTimeToLiveResponse> = {
   typeName: 'etcdserverpb.LeaseTimeToLiveResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'ID', 'ID', 'id', 'exact64'),
-    /* @__PURE__ */ describeField(3, 'TTL', 'TTL', 'ttl', 'int64'),
-    /* @__PURE__ */ describeField(4, 'grantedTTL', 'grantedTTL', 'grantedTtl', 'int64'),
-    /* @__PURE__ */ describeField(5, 'keys', 'keys', 'keys', 'bytes', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'ID', 'exact64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(3, 'TTL', 'int64', { localName: 'ttl' }),
+    /* @__PURE__ */ describeField(4, 'grantedTTL', 'int64', { localName: 'grantedTtl' }),
+    /* @__PURE__ */ describeField(5, 'keys', 'bytes', { repeated: true }),
   ],
   create(init?: Partial<LeaseTimeToLiveResponse>): LeaseTimeToLiveResponse {
     return {
@@ -3136,7 +3082,7 @@ export function readLeaseStatus(r: WireReader, end: number): LeaseStatus {
 
 export const LeaseStatus: MessageType<LeaseStatus> = {
   typeName: 'etcdserverpb.LeaseStatus',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'exact64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'exact64', { localName: 'id' })],
   create(init?: Partial<LeaseStatus>): LeaseStatus {
     return { id: init?.id ?? 0n };
   },
@@ -3206,11 +3152,8 @@ export function readLeaseLeasesResponse(r: WireReader, end: number): LeaseLeases
 export const LeaseLeasesResponse: MessageType<LeaseLeasesResponse> = {
   typeName: 'etcdserverpb.LeaseLeasesResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'leases', 'leases', 'leases', 'message', {
-      repeated: true,
-      messageType: () => LeaseStatus,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'leases', 'message', { repeated: true, messageType: () => LeaseStatus }),
   ],
   create(init?: Partial<LeaseLeasesResponse>): LeaseLeasesResponse {
     return { header: init?.header, leases: init?.leases ?? [] };
@@ -3312,11 +3255,11 @@ export function readMember(r: WireReader, end: number): Member {
 export const Member: MessageType<Member> = {
   typeName: 'etcdserverpb.Member',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(5, 'isLearner', 'isLearner', 'isLearner', 'bool'),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(4, 'clientURLs', 'string', { localName: 'clientUrls', repeated: true }),
+    /* @__PURE__ */ describeField(5, 'isLearner', 'bool'),
   ],
   create(init?: Partial<Member>): Member {
     return {
@@ -3402,9 +3345,9 @@ export function readMemberAddRequest(r: WireReader, end: number): MemberAddReque
 export const MemberAddRequest: MessageType<MemberAddRequest> = {
   typeName: 'etcdserverpb.MemberAddRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(2, 'isLearner', 'isLearner', 'isLearner', 'bool'),
-    /* @__PURE__ */ describeField(1000, 'name', 'name', 'name', 'string', { oneof: '_name' }),
+    /* @__PURE__ */ describeField(1, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(2, 'isLearner', 'bool'),
+    /* @__PURE__ */ describeField(1000, 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<MemberAddRequest>): MemberAddRequest {
     return { peerUrls: init?.peerUrls ?? [], isLearner: init?.isLearner ?? false, name: init?.name };
@@ -3486,12 +3429,9 @@ export function readMemberAddResponse(r: WireReader, end: number): MemberAddResp
 export const MemberAddResponse: MessageType<MemberAddResponse> = {
   typeName: 'etcdserverpb.MemberAddResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'member', 'member', 'member', 'message', { messageType: () => Member }),
-    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => Member,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'member', 'message', { messageType: () => Member }),
+    /* @__PURE__ */ describeField(3, 'members', 'message', { repeated: true, messageType: () => Member }),
   ],
   create(init?: Partial<MemberAddResponse>): MemberAddResponse {
     return { header: init?.header, member: init?.member, members: init?.members ?? [] };
@@ -3549,7 +3489,7 @@ export function readMemberRemoveRequest(r: WireReader, end: number): MemberRemov
 
 export const MemberRemoveRequest: MessageType<MemberRemoveRequest> = {
   typeName: 'etcdserverpb.MemberRemoveRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' })],
   create(init?: Partial<MemberRemoveRequest>): MemberRemoveRequest {
     return { id: init?.id ?? 0 };
   },
@@ -3619,11 +3559,8 @@ export function readMemberRemoveResponse(r: WireReader, end: number): MemberRemo
 export const MemberRemoveResponse: MessageType<MemberRemoveResponse> = {
   typeName: 'etcdserverpb.MemberRemoveResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => Member,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'message', { repeated: true, messageType: () => Member }),
   ],
   create(init?: Partial<MemberRemoveResponse>): MemberRemoveResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -3692,8 +3629,8 @@ export function readMemberUpdateRequest(r: WireReader, end: number): MemberUpdat
 export const MemberUpdateRequest: MessageType<MemberUpdateRequest> = {
   typeName: 'etcdserverpb.MemberUpdateRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
   ],
   create(init?: Partial<MemberUpdateRequest>): MemberUpdateRequest {
     return { id: init?.id ?? 0, peerUrls: init?.peerUrls ?? [] };
@@ -3764,11 +3701,8 @@ export function readMemberUpdateResponse(r: WireReader, end: number): MemberUpda
 export const MemberUpdateResponse: MessageType<MemberUpdateResponse> = {
   typeName: 'etcdserverpb.MemberUpdateResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => Member,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'message', { repeated: true, messageType: () => Member }),
   ],
   create(init?: Partial<MemberUpdateResponse>): MemberUpdateResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -3827,7 +3761,7 @@ export function readMemberListRequest(r: WireReader, end: number): MemberListReq
 
 export const MemberListRequest: MessageType<MemberListRequest> = {
   typeName: 'etcdserverpb.MemberListRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'linearizable', 'linearizable', 'linearizable', 'bool')],
+  fields: [/* @__PURE__ */ describeField(1, 'linearizable', 'bool')],
   create(init?: Partial<MemberListRequest>): MemberListRequest {
     return { linearizable: init?.linearizable ?? false };
   },
@@ -3897,11 +3831,8 @@ export function readMemberListResponse(r: WireReader, end: number): MemberListRe
 export const MemberListResponse: MessageType<MemberListResponse> = {
   typeName: 'etcdserverpb.MemberListResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => Member,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'message', { repeated: true, messageType: () => Member }),
   ],
   create(init?: Partial<MemberListResponse>): MemberListResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -3959,7 +3890,7 @@ export function readMemberPromoteRequest(r: WireReader, end: number): MemberProm
 
 export const MemberPromoteRequest: MessageType<MemberPromoteRequest> = {
   typeName: 'etcdserverpb.MemberPromoteRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' })],
   create(init?: Partial<MemberPromoteRequest>): MemberPromoteRequest {
     return { id: init?.id ?? 0 };
   },
@@ -4029,11 +3960,8 @@ export function readMemberPromoteResponse(r: WireReader, end: number): MemberPro
 export const MemberPromoteResponse: MessageType<MemberPromoteResponse> = {
   typeName: 'etcdserverpb.MemberPromoteResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => Member,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'message', { repeated: true, messageType: () => Member }),
   ],
   create(init?: Partial<MemberPromoteResponse>): MemberPromoteResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -4113,9 +4041,9 @@ export function readAlarmRequest(r: WireReader, end: number): AlarmRequest {
 export const AlarmRequest: MessageType<AlarmRequest> = {
   typeName: 'etcdserverpb.AlarmRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'action', 'action', 'action', 'enum', { enumType: AlarmActionEnum }),
-    /* @__PURE__ */ describeField(2, 'memberID', 'memberID', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'alarm', 'alarm', 'alarm', 'enum', { enumType: AlarmTypeEnum }),
+    /* @__PURE__ */ describeField(1, 'action', 'enum', { enumType: AlarmActionEnum }),
+    /* @__PURE__ */ describeField(2, 'memberID', 'uint64', { localName: 'memberId' }),
+    /* @__PURE__ */ describeField(3, 'alarm', 'enum', { enumType: AlarmTypeEnum }),
   ],
   create(init?: Partial<AlarmRequest>): AlarmRequest {
     return { action: init?.action ?? 0, memberId: init?.memberId ?? 0, alarm: init?.alarm ?? 0 };
@@ -4185,8 +4113,8 @@ export function readAlarmMember(r: WireReader, end: number): AlarmMember {
 export const AlarmMember: MessageType<AlarmMember> = {
   typeName: 'etcdserverpb.AlarmMember',
   fields: [
-    /* @__PURE__ */ describeField(1, 'memberID', 'memberID', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'alarm', 'alarm', 'alarm', 'enum', { enumType: AlarmTypeEnum }),
+    /* @__PURE__ */ describeField(1, 'memberID', 'uint64', { localName: 'memberId' }),
+    /* @__PURE__ */ describeField(2, 'alarm', 'enum', { enumType: AlarmTypeEnum }),
   ],
   create(init?: Partial<AlarmMember>): AlarmMember {
     return { memberId: init?.memberId ?? 0, alarm: init?.alarm ?? 0 };
@@ -4257,11 +4185,8 @@ export function readAlarmResponse(r: WireReader, end: number): AlarmResponse {
 export const AlarmResponse: MessageType<AlarmResponse> = {
   typeName: 'etcdserverpb.AlarmResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'alarms', 'alarms', 'alarms', 'message', {
-      repeated: true,
-      messageType: () => AlarmMember,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'alarms', 'message', { repeated: true, messageType: () => AlarmMember }),
   ],
   create(init?: Partial<AlarmResponse>): AlarmResponse {
     return { header: init?.header, alarms: init?.alarms ?? [] };
@@ -4360,9 +4285,7 @@ export function readDefragmentResponse(r: WireReader, end: number): DefragmentRe
 
 export const DefragmentResponse: MessageType<DefragmentResponse> = {
   typeName: 'etcdserverpb.DefragmentResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<DefragmentResponse>): DefragmentResponse {
     return { header: init?.header };
   },
@@ -4419,7 +4342,7 @@ export function readMoveLeaderRequest(r: WireReader, end: number): MoveLeaderReq
 
 export const MoveLeaderRequest: MessageType<MoveLeaderRequest> = {
   typeName: 'etcdserverpb.MoveLeaderRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'targetID', 'targetID', 'targetId', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'targetID', 'uint64', { localName: 'targetId' })],
   create(init?: Partial<MoveLeaderRequest>): MoveLeaderRequest {
     return { targetId: init?.targetId ?? 0 };
   },
@@ -4477,9 +4400,7 @@ export function readMoveLeaderResponse(r: WireReader, end: number): MoveLeaderRe
 
 export const MoveLeaderResponse: MessageType<MoveLeaderResponse> = {
   typeName: 'etcdserverpb.MoveLeaderResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<MoveLeaderResponse>): MoveLeaderResponse {
     return { header: init?.header };
   },
@@ -4588,8 +4509,8 @@ export function readHashResponse(r: WireReader, end: number): HashResponse {
 export const HashResponse: MessageType<HashResponse> = {
   typeName: 'etcdserverpb.HashResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'hash', 'hash', 'hash', 'uint32'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'hash', 'uint32'),
   ],
   create(init?: Partial<HashResponse>): HashResponse {
     return { header: init?.header, hash: init?.hash ?? 0 };
@@ -4648,7 +4569,7 @@ export function readHashKVRequest(r: WireReader, end: number): HashKVRequest {
 
 export const HashKVRequest: MessageType<HashKVRequest> = {
   typeName: 'etcdserverpb.HashKVRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'revision', 'revision', 'revision', 'int64')],
+  fields: [/* @__PURE__ */ describeField(1, 'revision', 'int64')],
   create(init?: Partial<HashKVRequest>): HashKVRequest {
     return { revision: init?.revision ?? 0 };
   },
@@ -4738,10 +4659,10 @@ export function readHashKVResponse(r: WireReader, end: number): HashKVResponse {
 export const HashKVResponse: MessageType<HashKVResponse> = {
   typeName: 'etcdserverpb.HashKVResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'hash', 'hash', 'hash', 'uint32'),
-    /* @__PURE__ */ describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'hash_revision', 'hashRevision', 'hashRevision', 'int64'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'hash', 'uint32'),
+    /* @__PURE__ */ describeField(3, 'compact_revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'hash_revision', 'int64'),
   ],
   create(init?: Partial<HashKVResponse>): HashKVResponse {
     return {
@@ -4878,10 +4799,10 @@ export function readSnapshotResponse(r: WireReader, end: number): SnapshotRespon
 export const SnapshotResponse: MessageType<SnapshotResponse> = {
   typeName: 'etcdserverpb.SnapshotResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'remaining_bytes', 'remainingBytes', 'remainingBytes', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'blob', 'blob', 'blob', 'bytes'),
-    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'remaining_bytes', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'blob', 'bytes'),
+    /* @__PURE__ */ describeField(4, 'version', 'string'),
   ],
   create(init?: Partial<SnapshotResponse>): SnapshotResponse {
     return {
@@ -4955,8 +4876,8 @@ export function readDowngradeRequest(r: WireReader, end: number): DowngradeReque
 export const DowngradeRequest: MessageType<DowngradeRequest> = {
   typeName: 'etcdserverpb.DowngradeRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'action', 'action', 'action', 'enum', { enumType: DowngradeActionEnum }),
-    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(1, 'action', 'enum', { enumType: DowngradeActionEnum }),
+    /* @__PURE__ */ describeField(2, 'version', 'string'),
   ],
   create(init?: Partial<DowngradeRequest>): DowngradeRequest {
     return { action: init?.action ?? 0, version: init?.version ?? '' };
@@ -5026,8 +4947,8 @@ export function readDowngradeResponse(r: WireReader, end: number): DowngradeResp
 export const DowngradeResponse: MessageType<DowngradeResponse> = {
   typeName: 'etcdserverpb.DowngradeResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'string'),
   ],
   create(init?: Partial<DowngradeResponse>): DowngradeResponse {
     return { header: init?.header, version: init?.version ?? '' };
@@ -5269,21 +5190,19 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
 export const StatusResponse: MessageType<StatusResponse> = {
   typeName: 'etcdserverpb.StatusResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
-    /* @__PURE__ */ describeField(3, 'dbSize', 'dbSize', 'dbSize', 'int64'),
-    /* @__PURE__ */ describeField(4, 'leader', 'leader', 'leader', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'raftIndex', 'raftIndex', 'raftIndex', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'raftTerm', 'raftTerm', 'raftTerm', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'raftAppliedIndex', 'raftAppliedIndex', 'raftAppliedIndex', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'errors', 'errors', 'errors', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(9, 'dbSizeInUse', 'dbSizeInUse', 'dbSizeInUse', 'int64'),
-    /* @__PURE__ */ describeField(10, 'isLearner', 'isLearner', 'isLearner', 'bool'),
-    /* @__PURE__ */ describeField(11, 'storageVersion', 'storageVersion', 'storageVersion', 'string'),
-    /* @__PURE__ */ describeField(12, 'dbSizeQuota', 'dbSizeQuota', 'dbSizeQuota', 'int64'),
-    /* @__PURE__ */ describeField(13, 'downgradeInfo', 'downgradeInfo', 'downgradeInfo', 'message', {
-      messageType: () => DowngradeInfo,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'string'),
+    /* @__PURE__ */ describeField(3, 'dbSize', 'int64'),
+    /* @__PURE__ */ describeField(4, 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'raftIndex', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'raftTerm', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'raftAppliedIndex', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'errors', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'dbSizeInUse', 'int64'),
+    /* @__PURE__ */ describeField(10, 'isLearner', 'bool'),
+    /* @__PURE__ */ describeField(11, 'storageVersion', 'string'),
+    /* @__PURE__ */ describeField(12, 'dbSizeQuota', 'int64'),
+    /* @__PURE__ */ describeField(13, 'downgradeInfo', 'message', { messageType: () => DowngradeInfo }),
   ],
   create(init?: Partial<StatusResponse>): StatusResponse {
     return {
@@ -5366,8 +5285,8 @@ export function readDowngradeInfo(r: WireReader, end: number): DowngradeInfo {
 export const DowngradeInfo: MessageType<DowngradeInfo> = {
   typeName: 'etcdserverpb.DowngradeInfo',
   fields: [
-    /* @__PURE__ */ describeField(1, 'enabled', 'enabled', 'enabled', 'bool'),
-    /* @__PURE__ */ describeField(2, 'targetVersion', 'targetVersion', 'targetVersion', 'string'),
+    /* @__PURE__ */ describeField(1, 'enabled', 'bool'),
+    /* @__PURE__ */ describeField(2, 'targetVersion', 'string'),
   ],
   create(init?: Partial<DowngradeInfo>): DowngradeInfo {
     return { enabled: init?.enabled ?? false, targetVersion: init?.targetVersion ?? '' };
@@ -5466,9 +5385,7 @@ export function readAuthEnableResponse(r: WireReader, end: number): AuthEnableRe
 
 export const AuthEnableResponse: MessageType<AuthEnableResponse> = {
   typeName: 'etcdserverpb.AuthEnableResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthEnableResponse>): AuthEnableResponse {
     return { header: init?.header };
   },
@@ -5566,9 +5483,7 @@ export function readAuthDisableResponse(r: WireReader, end: number): AuthDisable
 
 export const AuthDisableResponse: MessageType<AuthDisableResponse> = {
   typeName: 'etcdserverpb.AuthDisableResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthDisableResponse>): AuthDisableResponse {
     return { header: init?.header };
   },
@@ -5687,9 +5602,9 @@ export function readAuthStatusResponse(r: WireReader, end: number): AuthStatusRe
 export const AuthStatusResponse: MessageType<AuthStatusResponse> = {
   typeName: 'etcdserverpb.AuthStatusResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'enabled', 'enabled', 'enabled', 'bool'),
-    /* @__PURE__ */ describeField(3, 'authRevision', 'authRevision', 'authRevision', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'enabled', 'bool'),
+    /* @__PURE__ */ describeField(3, 'authRevision', 'uint64'),
   ],
   create(init?: Partial<AuthStatusResponse>): AuthStatusResponse {
     return { header: init?.header, enabled: init?.enabled ?? false, authRevision: init?.authRevision ?? 0 };
@@ -5757,10 +5672,7 @@ export function readAuthenticateRequest(r: WireReader, end: number): Authenticat
 
 export const AuthenticateRequest: MessageType<AuthenticateRequest> = {
   typeName: 'etcdserverpb.AuthenticateRequest',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'string'), /* @__PURE__ */ describeField(2, 'password', 'string')],
   create(init?: Partial<AuthenticateRequest>): AuthenticateRequest {
     return { name: init?.name ?? '', password: init?.password ?? '' };
   },
@@ -5830,8 +5742,8 @@ export function readAuthenticateResponse(r: WireReader, end: number): Authentica
 export const AuthenticateResponse: MessageType<AuthenticateResponse> = {
   typeName: 'etcdserverpb.AuthenticateResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'token', 'token', 'token', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'token', 'string'),
   ],
   create(init?: Partial<AuthenticateResponse>): AuthenticateResponse {
     return { header: init?.header, token: init?.token ?? '' };
@@ -5922,10 +5834,10 @@ export function readAuthUserAddRequest(r: WireReader, end: number): AuthUserAddR
 export const AuthUserAddRequest: MessageType<AuthUserAddRequest> = {
   typeName: 'etcdserverpb.AuthUserAddRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
-    /* @__PURE__ */ describeField(3, 'options', 'options', 'options', 'message', { messageType: () => UserAddOptions }),
-    /* @__PURE__ */ describeField(4, 'hashedPassword', 'hashedPassword', 'hashedPassword', 'string'),
+    /* @__PURE__ */ describeField(1, 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'password', 'string'),
+    /* @__PURE__ */ describeField(3, 'options', 'message', { messageType: () => UserAddOptions }),
+    /* @__PURE__ */ describeField(4, 'hashedPassword', 'string'),
   ],
   create(init?: Partial<AuthUserAddRequest>): AuthUserAddRequest {
     return {
@@ -5989,9 +5901,7 @@ export function readAuthUserAddResponse(r: WireReader, end: number): AuthUserAdd
 
 export const AuthUserAddResponse: MessageType<AuthUserAddResponse> = {
   typeName: 'etcdserverpb.AuthUserAddResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthUserAddResponse>): AuthUserAddResponse {
     return { header: init?.header };
   },
@@ -6048,7 +5958,7 @@ export function readAuthUserGetRequest(r: WireReader, end: number): AuthUserGetR
 
 export const AuthUserGetRequest: MessageType<AuthUserGetRequest> = {
   typeName: 'etcdserverpb.AuthUserGetRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'string')],
   create(init?: Partial<AuthUserGetRequest>): AuthUserGetRequest {
     return { name: init?.name ?? '' };
   },
@@ -6117,8 +6027,8 @@ export function readAuthUserGetResponse(r: WireReader, end: number): AuthUserGet
 export const AuthUserGetResponse: MessageType<AuthUserGetResponse> = {
   typeName: 'etcdserverpb.AuthUserGetResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'roles', 'roles', 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'roles', 'string', { repeated: true }),
   ],
   create(init?: Partial<AuthUserGetResponse>): AuthUserGetResponse {
     return { header: init?.header, roles: init?.roles ?? [] };
@@ -6228,8 +6138,8 @@ export function readAuthUserListResponse(r: WireReader, end: number): AuthUserLi
 export const AuthUserListResponse: MessageType<AuthUserListResponse> = {
   typeName: 'etcdserverpb.AuthUserListResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'users', 'users', 'users', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'users', 'string', { repeated: true }),
   ],
   create(init?: Partial<AuthUserListResponse>): AuthUserListResponse {
     return { header: init?.header, users: init?.users ?? [] };
@@ -6287,7 +6197,7 @@ export function readAuthUserDeleteRequest(r: WireReader, end: number): AuthUserD
 
 export const AuthUserDeleteRequest: MessageType<AuthUserDeleteRequest> = {
   typeName: 'etcdserverpb.AuthUserDeleteRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'string')],
   create(init?: Partial<AuthUserDeleteRequest>): AuthUserDeleteRequest {
     return { name: init?.name ?? '' };
   },
@@ -6345,9 +6255,7 @@ export function readAuthUserDeleteResponse(r: WireReader, end: number): AuthUser
 
 export const AuthUserDeleteResponse: MessageType<AuthUserDeleteResponse> = {
   typeName: 'etcdserverpb.AuthUserDeleteResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthUserDeleteResponse>): AuthUserDeleteResponse {
     return { header: init?.header };
   },
@@ -6426,9 +6334,9 @@ export function readAuthUserChangePasswordRequest(r: WireReader, end: number): A
 export const AuthUserChangePasswordRequest: MessageType<AuthUserChangePasswordRequest> = {
   typeName: 'etcdserverpb.AuthUserChangePasswordRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
-    /* @__PURE__ */ describeField(3, 'hashedPassword', 'hashedPassword', 'hashedPassword', 'string'),
+    /* @__PURE__ */ describeField(1, 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'password', 'string'),
+    /* @__PURE__ */ describeField(3, 'hashedPassword', 'string'),
   ],
   create(init?: Partial<AuthUserChangePasswordRequest>): AuthUserChangePasswordRequest {
     return { name: init?.name ?? '', password: init?.password ?? '', hashedPassword: init?.hashedPassword ?? '' };
@@ -6487,9 +6395,7 @@ export function readAuthUserChangePasswordResponse(r: WireReader, end: number): 
 
 export const AuthUserChangePasswordResponse: MessageType<AuthUserChangePasswordResponse> = {
   typeName: 'etcdserverpb.AuthUserChangePasswordResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthUserChangePasswordResponse>): AuthUserChangePasswordResponse {
     return { header: init?.header };
   },
@@ -6556,10 +6462,7 @@ export function readAuthUserGrantRoleRequest(r: WireReader, end: number): AuthUs
 
 export const AuthUserGrantRoleRequest: MessageType<AuthUserGrantRoleRequest> = {
   typeName: 'etcdserverpb.AuthUserGrantRoleRequest',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'user', 'user', 'user', 'string'),
-    /* @__PURE__ */ describeField(2, 'role', 'role', 'role', 'string'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'user', 'string'), /* @__PURE__ */ describeField(2, 'role', 'string')],
   create(init?: Partial<AuthUserGrantRoleRequest>): AuthUserGrantRoleRequest {
     return { user: init?.user ?? '', role: init?.role ?? '' };
   },
@@ -6617,9 +6520,7 @@ export function readAuthUserGrantRoleResponse(r: WireReader, end: number): AuthU
 
 export const AuthUserGrantRoleResponse: MessageType<AuthUserGrantRoleResponse> = {
   typeName: 'etcdserverpb.AuthUserGrantRoleResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthUserGrantRoleResponse>): AuthUserGrantRoleResponse {
     return { header: init?.header };
   },
@@ -6686,10 +6587,7 @@ export function readAuthUserRevokeRoleRequest(r: WireReader, end: number): AuthU
 
 export const AuthUserRevokeRoleRequest: MessageType<AuthUserRevokeRoleRequest> = {
   typeName: 'etcdserverpb.AuthUserRevokeRoleRequest',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(2, 'role', 'role', 'role', 'string'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'string'), /* @__PURE__ */ describeField(2, 'role', 'string')],
   create(init?: Partial<AuthUserRevokeRoleRequest>): AuthUserRevokeRoleRequest {
     return { name: init?.name ?? '', role: init?.role ?? '' };
   },
@@ -6747,9 +6645,7 @@ export function readAuthUserRevokeRoleResponse(r: WireReader, end: number): Auth
 
 export const AuthUserRevokeRoleResponse: MessageType<AuthUserRevokeRoleResponse> = {
   typeName: 'etcdserverpb.AuthUserRevokeRoleResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthUserRevokeRoleResponse>): AuthUserRevokeRoleResponse {
     return { header: init?.header };
   },
@@ -6806,7 +6702,7 @@ export function readAuthRoleAddRequest(r: WireReader, end: number): AuthRoleAddR
 
 export const AuthRoleAddRequest: MessageType<AuthRoleAddRequest> = {
   typeName: 'etcdserverpb.AuthRoleAddRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'string')],
   create(init?: Partial<AuthRoleAddRequest>): AuthRoleAddRequest {
     return { name: init?.name ?? '' };
   },
@@ -6864,9 +6760,7 @@ export function readAuthRoleAddResponse(r: WireReader, end: number): AuthRoleAdd
 
 export const AuthRoleAddResponse: MessageType<AuthRoleAddResponse> = {
   typeName: 'etcdserverpb.AuthRoleAddResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthRoleAddResponse>): AuthRoleAddResponse {
     return { header: init?.header };
   },
@@ -6923,7 +6817,7 @@ export function readAuthRoleGetRequest(r: WireReader, end: number): AuthRoleGetR
 
 export const AuthRoleGetRequest: MessageType<AuthRoleGetRequest> = {
   typeName: 'etcdserverpb.AuthRoleGetRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'role', 'role', 'role', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'role', 'string')],
   create(init?: Partial<AuthRoleGetRequest>): AuthRoleGetRequest {
     return { role: init?.role ?? '' };
   },
@@ -6993,11 +6887,8 @@ export function readAuthRoleGetResponse(r: WireReader, end: number): AuthRoleGet
 export const AuthRoleGetResponse: MessageType<AuthRoleGetResponse> = {
   typeName: 'etcdserverpb.AuthRoleGetResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'perm', 'perm', 'perm', 'message', {
-      repeated: true,
-      messageType: () => Permission,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'perm', 'message', { repeated: true, messageType: () => Permission }),
   ],
   create(init?: Partial<AuthRoleGetResponse>): AuthRoleGetResponse {
     return { header: init?.header, perm: init?.perm ?? [] };
@@ -7107,8 +6998,8 @@ export function readAuthRoleListResponse(r: WireReader, end: number): AuthRoleLi
 export const AuthRoleListResponse: MessageType<AuthRoleListResponse> = {
   typeName: 'etcdserverpb.AuthRoleListResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'roles', 'roles', 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'roles', 'string', { repeated: true }),
   ],
   create(init?: Partial<AuthRoleListResponse>): AuthRoleListResponse {
     return { header: init?.header, roles: init?.roles ?? [] };
@@ -7166,7 +7057,7 @@ export function readAuthRoleDeleteRequest(r: WireReader, end: number): AuthRoleD
 
 export const AuthRoleDeleteRequest: MessageType<AuthRoleDeleteRequest> = {
   typeName: 'etcdserverpb.AuthRoleDeleteRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'role', 'role', 'role', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'role', 'string')],
   create(init?: Partial<AuthRoleDeleteRequest>): AuthRoleDeleteRequest {
     return { role: init?.role ?? '' };
   },
@@ -7224,9 +7115,7 @@ export function readAuthRoleDeleteResponse(r: WireReader, end: number): AuthRole
 
 export const AuthRoleDeleteResponse: MessageType<AuthRoleDeleteResponse> = {
   typeName: 'etcdserverpb.AuthRoleDeleteResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthRoleDeleteResponse>): AuthRoleDeleteResponse {
     return { header: init?.header };
   },
@@ -7295,8 +7184,8 @@ export function readAuthRoleGrantPermissionRequest(r: WireReader, end: number): 
 export const AuthRoleGrantPermissionRequest: MessageType<AuthRoleGrantPermissionRequest> = {
   typeName: 'etcdserverpb.AuthRoleGrantPermissionRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(2, 'perm', 'perm', 'perm', 'message', { messageType: () => Permission }),
+    /* @__PURE__ */ describeField(1, 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'perm', 'message', { messageType: () => Permission }),
   ],
   create(init?: Partial<AuthRoleGrantPermissionRequest>): AuthRoleGrantPermissionRequest {
     return { name: init?.name ?? '', perm: init?.perm };
@@ -7355,9 +7244,7 @@ export function readAuthRoleGrantPermissionResponse(r: WireReader, end: number):
 
 export const AuthRoleGrantPermissionResponse: MessageType<AuthRoleGrantPermissionResponse> = {
   typeName: 'etcdserverpb.AuthRoleGrantPermissionResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthRoleGrantPermissionResponse>): AuthRoleGrantPermissionResponse {
     return { header: init?.header };
   },
@@ -7435,9 +7322,9 @@ export function readAuthRoleRevokePermissionRequest(r: WireReader, end: number):
 export const AuthRoleRevokePermissionRequest: MessageType<AuthRoleRevokePermissionRequest> = {
   typeName: 'etcdserverpb.AuthRoleRevokePermissionRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'role', 'role', 'role', 'string'),
-    /* @__PURE__ */ describeField(2, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'range_end', 'rangeEnd', 'rangeEnd', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'role', 'string'),
+    /* @__PURE__ */ describeField(2, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'range_end', 'bytes'),
   ],
   create(init?: Partial<AuthRoleRevokePermissionRequest>): AuthRoleRevokePermissionRequest {
     return { role: init?.role ?? '', key: init?.key ?? EMPTY_BYTES, rangeEnd: init?.rangeEnd ?? EMPTY_BYTES };
@@ -7501,9 +7388,7 @@ export function readAuthRoleRevokePermissionResponse(r: WireReader, end: number)
 
 export const AuthRoleRevokePermissionResponse: MessageType<AuthRoleRevokePermissionResponse> = {
   typeName: 'etcdserverpb.AuthRoleRevokePermissionResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<AuthRoleRevokePermissionResponse>): AuthRoleRevokePermissionResponse {
     return { header: init?.header };
   },

@@ -56,7 +56,7 @@ export function readHealthCheckRequest(r: WireReader, end: number): HealthCheckR
 
 export const HealthCheckRequest: MessageType<HealthCheckRequest> = {
   typeName: 'grpc.health.v1.HealthCheckRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'service', 'service', 'service', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'service', 'string')],
   create(init?: Partial<HealthCheckRequest>): HealthCheckRequest {
     return { service: init?.service ?? '' };
   },
@@ -113,7 +113,7 @@ export function readHealthCheckResponse(r: WireReader, end: number): HealthCheck
 
 export const HealthCheckResponse: MessageType<HealthCheckResponse> = {
   typeName: 'grpc.health.v1.HealthCheckResponse',
-  fields: [/* @__PURE__ */ describeField(1, 'status', 'status', 'status', 'enum', { enumType: ServingStatusEnum })],
+  fields: [/* @__PURE__ */ describeField(1, 'status', 'enum', { enumType: ServingStatusEnum })],
   create(init?: Partial<HealthCheckResponse>): HealthCheckResponse {
     return { status: init?.status ?? 0 };
   },

@@ -122,37 +122,15 @@ export function readServerReflectionRequest(r: WireReader, end: number): ServerR
 export const ServerReflectionRequest: MessageType<ServerReflectionRequest> = {
   typeName: 'grpc.reflection.v1.ServerReflectionRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'host', 'host', 'host', 'string'),
-    /* @__PURE__ */ describeField(3, 'file_by_filename', 'fileByFilename', 'fileByFilename', 'string', {
+    /* @__PURE__ */ describeField(1, 'host', 'string'),
+    /* @__PURE__ */ describeField(3, 'file_by_filename', 'string', { oneof: 'message_request' }),
+    /* @__PURE__ */ describeField(4, 'file_containing_symbol', 'string', { oneof: 'message_request' }),
+    /* @__PURE__ */ describeField(5, 'file_containing_extension', 'message', {
       oneof: 'message_request',
+      messageType: () => ExtensionRequest,
     }),
-    /* @__PURE__ */ describeField(
-      4,
-      'file_containing_symbol',
-      'fileContainingSymbol',
-      'fileContainingSymbol',
-      'string',
-      { oneof: 'message_request' },
-    ),
-    /* @__PURE__ */ describeField(
-      5,
-      'file_containing_extension',
-      'fileContainingExtension',
-      'fileContainingExtension',
-      'message',
-      { oneof: 'message_request', messageType: () => ExtensionRequest },
-    ),
-    /* @__PURE__ */ describeField(
-      6,
-      'all_extension_numbers_of_type',
-      'allExtensionNumbersOfType',
-      'allExtensionNumbersOfType',
-      'string',
-      { oneof: 'message_request' },
-    ),
-    /* @__PURE__ */ describeField(7, 'list_services', 'listServices', 'listServices', 'string', {
-      oneof: 'message_request',
-    }),
+    /* @__PURE__ */ describeField(6, 'all_extension_numbers_of_type', 'string', { oneof: 'message_request' }),
+    /* @__PURE__ */ describeField(7, 'list_services', 'string', { oneof: 'message_request' }),
   ],
   create(init?: Partial<ServerReflectionRequest>): ServerReflectionRequest {
     return {
@@ -228,8 +206,8 @@ export function readExtensionRequest(r: WireReader, end: number): ExtensionReque
 export const ExtensionRequest: MessageType<ExtensionRequest> = {
   typeName: 'grpc.reflection.v1.ExtensionRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'containing_type', 'containingType', 'containingType', 'string'),
-    /* @__PURE__ */ describeField(2, 'extension_number', 'extensionNumber', 'extensionNumber', 'uint32'),
+    /* @__PURE__ */ describeField(1, 'containing_type', 'string'),
+    /* @__PURE__ */ describeField(2, 'extension_number', 'uint32'),
   ],
   create(init?: Partial<ExtensionRequest>): ExtensionRequest {
     return { containingType: init?.containingType ?? '', extensionNumber: init?.extensionNumber ?? 0 };
@@ -364,35 +342,21 @@ export function readServerReflectionResponse(r: WireReader, end: number): Server
 export const ServerReflectionResponse: MessageType<ServerReflectionResponse> = {
   typeName: 'grpc.reflection.v1.ServerReflectionResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'valid_host', 'validHost', 'validHost', 'string'),
-    /* @__PURE__ */ describeField(2, 'original_request', 'originalRequest', 'originalRequest', 'message', {
-      messageType: () => ServerReflectionRequest,
+    /* @__PURE__ */ describeField(1, 'valid_host', 'string'),
+    /* @__PURE__ */ describeField(2, 'original_request', 'message', { messageType: () => ServerReflectionRequest }),
+    /* @__PURE__ */ describeField(4, 'file_descriptor_response', 'message', {
+      oneof: 'message_response',
+      messageType: () => FileDescriptorResponse,
     }),
-    /* @__PURE__ */ describeField(
-      4,
-      'file_descriptor_response',
-      'fileDescriptorResponse',
-      'fileDescriptorResponse',
-      'message',
-      { oneof: 'message_response', messageType: () => FileDescriptorResponse },
-    ),
-    /* @__PURE__ */ describeField(
-      5,
-      'all_extension_numbers_response',
-      'allExtensionNumbersResponse',
-      'allExtensionNumbersResponse',
-      'message',
-      { oneof: 'message_response', messageType: () => ExtensionNumberResponse },
-    ),
-    /* @__PURE__ */ describeField(
-      6,
-      'list_services_response',
-      'listServicesResponse',
-      'listServicesResponse',
-      'message',
-      { oneof: 'message_response', messageType: () => ListServiceResponse },
-    ),
-    /* @__PURE__ */ describeField(7, 'error_response', 'errorResponse', 'errorResponse', 'message', {
+    /* @__PURE__ */ describeField(5, 'all_extension_numbers_response', 'message', {
+      oneof: 'message_response',
+      messageType: () => ExtensionNumberResponse,
+    }),
+    /* @__PURE__ */ describeField(6, 'list_services_response', 'message', {
+      oneof: 'message_response',
+      messageType: () => ListServiceResponse,
+    }),
+    /* @__PURE__ */ describeField(7, 'error_response', 'message', {
       oneof: 'message_response',
       messageType: () => ErrorResponse,
     }),
@@ -461,11 +425,7 @@ export function readFileDescriptorResponse(r: WireReader, end: number): FileDesc
 
 export const FileDescriptorResponse: MessageType<FileDescriptorResponse> = {
   typeName: 'grpc.reflection.v1.FileDescriptorResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'file_descriptor_proto', 'fileDescriptorProto', 'fileDescriptorProto', 'bytes', {
-      repeated: true,
-    }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'file_descriptor_proto', 'bytes', { repeated: true })],
   create(init?: Partial<FileDescriptorResponse>): FileDescriptorResponse {
     return { fileDescriptorProto: init?.fileDescriptorProto ?? [] };
   },
@@ -533,10 +493,8 @@ export function readExtensionNumberResponse(r: WireReader, end: number): Extensi
 export const ExtensionNumberResponse: MessageType<ExtensionNumberResponse> = {
   typeName: 'grpc.reflection.v1.ExtensionNumberResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'base_type_name', 'baseTypeName', 'baseTypeName', 'string'),
-    /* @__PURE__ */ describeField(2, 'extension_number', 'extensionNumber', 'extensionNumber', 'uint32', {
-      repeated: true,
-    }),
+    /* @__PURE__ */ describeField(1, 'base_type_name', 'string'),
+    /* @__PURE__ */ describeField(2, 'extension_number', 'uint32', { repeated: true }),
   ],
   create(init?: Partial<ExtensionNumberResponse>): ExtensionNumberResponse {
     return { baseTypeName: init?.baseTypeName ?? '', extensionNumber: init?.extensionNumber ?? [] };
@@ -596,10 +554,7 @@ export function readListServiceResponse(r: WireReader, end: number): ListService
 export const ListServiceResponse: MessageType<ListServiceResponse> = {
   typeName: 'grpc.reflection.v1.ListServiceResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'service', 'service', 'service', 'message', {
-      repeated: true,
-      messageType: () => ServiceResponse,
-    }),
+    /* @__PURE__ */ describeField(1, 'service', 'message', { repeated: true, messageType: () => ServiceResponse }),
   ],
   create(init?: Partial<ListServiceResponse>): ListServiceResponse {
     return { service: init?.service ?? [] };
@@ -657,7 +612,7 @@ export function readServiceResponse(r: WireReader, end: number): ServiceResponse
 
 export const ServiceResponse: MessageType<ServiceResponse> = {
   typeName: 'grpc.reflection.v1.ServiceResponse',
-  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'string')],
   create(init?: Partial<ServiceResponse>): ServiceResponse {
     return { name: init?.name ?? '' };
   },
@@ -726,8 +681,8 @@ export function readErrorResponse(r: WireReader, end: number): ErrorResponse {
 export const ErrorResponse: MessageType<ErrorResponse> = {
   typeName: 'grpc.reflection.v1.ErrorResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'error_code', 'errorCode', 'errorCode', 'uint32'),
-    /* @__PURE__ */ describeField(2, 'error_message', 'errorMessage', 'errorMessage', 'string'),
+    /* @__PURE__ */ describeField(1, 'error_code', 'uint32'),
+    /* @__PURE__ */ describeField(2, 'error_message', 'string'),
   ],
   create(init?: Partial<ErrorResponse>): ErrorResponse {
     return { errorCode: init?.errorCode ?? 0, errorMessage: init?.errorMessage ?? '' };

@@ -110,12 +110,12 @@ export function readKeyValue(r: WireReader, end: number): KeyValue {
 export const KeyValue: MessageType<KeyValue> = {
   typeName: 'mvccpb.KeyValue',
   fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'create_revision', 'createRevision', 'createRevision', 'int64'),
-    /* @__PURE__ */ describeField(3, 'mod_revision', 'modRevision', 'modRevision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'int64'),
-    /* @__PURE__ */ describeField(5, 'value', 'value', 'value', 'bytes'),
-    /* @__PURE__ */ describeField(6, 'lease', 'lease', 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(1, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'create_revision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'mod_revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'version', 'int64'),
+    /* @__PURE__ */ describeField(5, 'value', 'bytes'),
+    /* @__PURE__ */ describeField(6, 'lease', 'exact64'),
   ],
   create(init?: Partial<KeyValue>): KeyValue {
     return {
@@ -206,9 +206,9 @@ export function readEvent(r: WireReader, end: number): Event {
 export const Event: MessageType<Event> = {
   typeName: 'mvccpb.Event',
   fields: [
-    /* @__PURE__ */ describeField(1, 'type', 'type', 'type', 'enum', { enumType: EventTypeEnum }),
-    /* @__PURE__ */ describeField(2, 'kv', 'kv', 'kv', 'message', { messageType: () => KeyValue }),
-    /* @__PURE__ */ describeField(3, 'prev_kv', 'prevKv', 'prevKv', 'message', { messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(1, 'type', 'enum', { enumType: EventTypeEnum }),
+    /* @__PURE__ */ describeField(2, 'kv', 'message', { messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(3, 'prev_kv', 'message', { messageType: () => KeyValue }),
   ],
   create(init?: Partial<Event>): Event {
     return { type: init?.type ?? 0, kv: init?.kv, prevKv: init?.prevKv };

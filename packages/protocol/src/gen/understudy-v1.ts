@@ -443,58 +443,36 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
 export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
   typeName: 'understudy.v1.ClusterStatusResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'leader', 'leader', 'leader', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'term', 'term', 'term', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'config_index', 'configIndex', 'configIndex', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'config_in_flight', 'configInFlight', 'configInFlight', 'bool'),
-    /* @__PURE__ */ describeField(6, 'voters', 'voters', 'voters', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'answering_voters', 'answeringVoters', 'answeringVoters', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'quorum', 'quorum', 'quorum', 'uint64'),
-    /* @__PURE__ */ describeField(9, 'slack', 'slack', 'slack', 'int64'),
-    /* @__PURE__ */ describeField(10, 'failure_tolerance', 'failureTolerance', 'failureTolerance', 'uint64'),
-    /* @__PURE__ */ describeField(11, 'paused', 'paused', 'paused', 'bool'),
-    /* @__PURE__ */ describeField(12, 'policy_version', 'policyVersion', 'policyVersion', 'uint64'),
-    /* @__PURE__ */ describeField(13, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
-    /* @__PURE__ */ describeField(14, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => LadderMember,
-    }),
-    /* @__PURE__ */ describeField(15, 'actions', 'actions', 'actions', 'message', {
-      repeated: true,
-      messageType: () => PlannedAction,
-    }),
-    /* @__PURE__ */ describeField(16, 'holds', 'holds', 'holds', 'message', {
-      repeated: true,
-      messageType: () => PlanHold,
-    }),
-    /* @__PURE__ */ describeField(17, 'explain', 'explain', 'explain', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(18, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
-    /* @__PURE__ */ describeField(19, 'decisions', 'decisions', 'decisions', 'message', {
-      repeated: true,
-      messageType: () => Decision,
-    }),
-    /* @__PURE__ */ describeField(20, 'standbys', 'standbys', 'standbys', 'uint64'),
-    /* @__PURE__ */ describeField(21, 'problems', 'problems', 'problems', 'message', {
-      oneof: '_problems',
-      messageType: () => ProblemList,
-    }),
-    /* @__PURE__ */ describeField(22, 'paused_actions', 'pausedActions', 'pausedActions', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'term', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'config_index', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'config_in_flight', 'bool'),
+    /* @__PURE__ */ describeField(6, 'voters', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'answering_voters', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'quorum', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'slack', 'int64'),
+    /* @__PURE__ */ describeField(10, 'failure_tolerance', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'paused', 'bool'),
+    /* @__PURE__ */ describeField(12, 'policy_version', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'last_index', 'uint64'),
+    /* @__PURE__ */ describeField(14, 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(15, 'actions', 'message', { repeated: true, messageType: () => PlannedAction }),
+    /* @__PURE__ */ describeField(16, 'holds', 'message', { repeated: true, messageType: () => PlanHold }),
+    /* @__PURE__ */ describeField(17, 'explain', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(18, 'next_check_ms', 'uint64'),
+    /* @__PURE__ */ describeField(19, 'decisions', 'message', { repeated: true, messageType: () => Decision }),
+    /* @__PURE__ */ describeField(20, 'standbys', 'uint64'),
+    /* @__PURE__ */ describeField(21, 'problems', 'message', { oneof: '_problems', messageType: () => ProblemList }),
+    /* @__PURE__ */ describeField(22, 'paused_actions', 'message', {
       oneof: '_paused_actions',
       messageType: () => PlannedActionList,
     }),
-    /* @__PURE__ */ describeField(23, 'wanted_voters', 'wantedVoters', 'wantedVoters', 'uint64', {
-      oneof: '_wanted_voters',
-    }),
-    /* @__PURE__ */ describeField(24, 'zones', 'zones', 'zones', 'message', {
-      oneof: '_zones',
-      messageType: () => ZoneStatusList,
-    }),
-    /* @__PURE__ */ describeField(25, 'links_age_ms', 'linksAgeMs', 'linksAgeMs', 'uint64', { oneof: '_links_age_ms' }),
-    /* @__PURE__ */ describeField(26, 'size_chosen_by', 'sizeChosenBy', 'sizeChosenBy', 'string', {
-      oneof: '_size_chosen_by',
-    }),
-    /* @__PURE__ */ describeField(40, 'security', 'security', 'security', 'message', {
+    /* @__PURE__ */ describeField(23, 'wanted_voters', 'uint64', { oneof: '_wanted_voters' }),
+    /* @__PURE__ */ describeField(24, 'zones', 'message', { oneof: '_zones', messageType: () => ZoneStatusList }),
+    /* @__PURE__ */ describeField(25, 'links_age_ms', 'uint64', { oneof: '_links_age_ms' }),
+    /* @__PURE__ */ describeField(26, 'size_chosen_by', 'string', { oneof: '_size_chosen_by' }),
+    /* @__PURE__ */ describeField(40, 'security', 'message', {
       oneof: '_security',
       messageType: () => ClusterSecurity,
     }),
@@ -651,17 +629,13 @@ export function readClusterSecurity(r: WireReader, end: number): ClusterSecurity
 export const ClusterSecurity: MessageType<ClusterSecurity> = {
   typeName: 'understudy.v1.ClusterSecurity',
   fields: [
-    /* @__PURE__ */ describeField(1, 'requires_login', 'requiresLogin', 'requiresLogin', 'bool'),
-    /* @__PURE__ */ describeField(2, 'clients', 'clients', 'clients', 'string'),
-    /* @__PURE__ */ describeField(3, 'peers', 'peers', 'peers', 'string'),
-    /* @__PURE__ */ describeField(4, 'expires_in_ms', 'expiresInMs', 'expiresInMs', 'int64', {
-      oneof: '_expires_in_ms',
-    }),
-    /* @__PURE__ */ describeField(5, 'encrypts_backups', 'encryptsBackups', 'encryptsBackups', 'bool', {
-      oneof: '_encrypts_backups',
-    }),
-    /* @__PURE__ */ describeField(6, 'unchecked', 'unchecked', 'unchecked', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'exposed', 'exposed', 'exposed', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'requires_login', 'bool'),
+    /* @__PURE__ */ describeField(2, 'clients', 'string'),
+    /* @__PURE__ */ describeField(3, 'peers', 'string'),
+    /* @__PURE__ */ describeField(4, 'expires_in_ms', 'int64', { oneof: '_expires_in_ms' }),
+    /* @__PURE__ */ describeField(5, 'encrypts_backups', 'bool', { oneof: '_encrypts_backups' }),
+    /* @__PURE__ */ describeField(6, 'unchecked', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'exposed', 'uint64'),
   ],
   create(init?: Partial<ClusterSecurity>): ClusterSecurity {
     return {
@@ -729,12 +703,7 @@ export function readZoneStatusList(r: WireReader, end: number): ZoneStatusList {
 
 export const ZoneStatusList: MessageType<ZoneStatusList> = {
   typeName: 'understudy.v1.ZoneStatusList',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
-      repeated: true,
-      messageType: () => ZoneStatus,
-    }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'items', 'message', { repeated: true, messageType: () => ZoneStatus })],
   create(init?: Partial<ZoneStatusList>): ZoneStatusList {
     return { items: init?.items ?? [] };
   },
@@ -813,9 +782,9 @@ export function readZoneStatus(r: WireReader, end: number): ZoneStatus {
 export const ZoneStatus: MessageType<ZoneStatus> = {
   typeName: 'understudy.v1.ZoneStatus',
   fields: [
-    /* @__PURE__ */ describeField(1, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(2, 'voters', 'voters', 'voters', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'survives_loss', 'survivesLoss', 'survivesLoss', 'bool'),
+    /* @__PURE__ */ describeField(1, 'zone', 'string'),
+    /* @__PURE__ */ describeField(2, 'voters', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'survives_loss', 'bool'),
   ],
   create(init?: Partial<ZoneStatus>): ZoneStatus {
     return { zone: init?.zone ?? '', voters: init?.voters ?? 0, survivesLoss: init?.survivesLoss ?? false };
@@ -898,12 +867,9 @@ export function readMachineVerdict(r: WireReader, end: number): MachineVerdict {
 export const MachineVerdict: MessageType<MachineVerdict> = {
   typeName: 'understudy.v1.MachineVerdict',
   fields: [
-    /* @__PURE__ */ describeField(1, 'state', 'state', 'state', 'string'),
-    /* @__PURE__ */ describeField(2, 'reasons', 'reasons', 'reasons', 'message', {
-      repeated: true,
-      messageType: () => VerdictReason,
-    }),
-    /* @__PURE__ */ describeField(3, 'age_ms', 'ageMs', 'ageMs', 'uint64', { oneof: '_age_ms' }),
+    /* @__PURE__ */ describeField(1, 'state', 'string'),
+    /* @__PURE__ */ describeField(2, 'reasons', 'message', { repeated: true, messageType: () => VerdictReason }),
+    /* @__PURE__ */ describeField(3, 'age_ms', 'uint64', { oneof: '_age_ms' }),
   ],
   create(init?: Partial<MachineVerdict>): MachineVerdict {
     return { state: init?.state ?? '', reasons: init?.reasons ?? [], ageMs: init?.ageMs };
@@ -993,10 +959,10 @@ export function readVerdictReason(r: WireReader, end: number): VerdictReason {
 export const VerdictReason: MessageType<VerdictReason> = {
   typeName: 'understudy.v1.VerdictReason',
   fields: [
-    /* @__PURE__ */ describeField(1, 'code', 'code', 'code', 'string'),
-    /* @__PURE__ */ describeField(2, 'effect', 'effect', 'effect', 'string'),
-    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(4, 'remedy', 'remedy', 'remedy', 'string'),
+    /* @__PURE__ */ describeField(1, 'code', 'string'),
+    /* @__PURE__ */ describeField(2, 'effect', 'string'),
+    /* @__PURE__ */ describeField(3, 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'remedy', 'string'),
   ],
   create(init?: Partial<VerdictReason>): VerdictReason {
     return { code: init?.code ?? '', effect: init?.effect ?? '', text: init?.text ?? '', remedy: init?.remedy ?? '' };
@@ -1134,17 +1100,14 @@ export function readClusterProblem(r: WireReader, end: number): ClusterProblem {
 export const ClusterProblem: MessageType<ClusterProblem> = {
   typeName: 'understudy.v1.ClusterProblem',
   fields: [
-    /* @__PURE__ */ describeField(1, 'code', 'code', 'code', 'string'),
-    /* @__PURE__ */ describeField(2, 'severity', 'severity', 'severity', 'string'),
-    /* @__PURE__ */ describeField(3, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'registration', 'registration', 'registration', 'string'),
-    /* @__PURE__ */ describeField(5, 'machine', 'machine', 'machine', 'string'),
-    /* @__PURE__ */ describeField(6, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(7, 'remedy', 'remedy', 'remedy', 'string'),
-    /* @__PURE__ */ describeField(8, 'command', 'command', 'command', 'message', {
-      oneof: '_command',
-      messageType: () => RemedyCommand,
-    }),
+    /* @__PURE__ */ describeField(1, 'code', 'string'),
+    /* @__PURE__ */ describeField(2, 'severity', 'string'),
+    /* @__PURE__ */ describeField(3, 'member_ID', 'uint64', { localName: 'memberId' }),
+    /* @__PURE__ */ describeField(4, 'registration', 'string'),
+    /* @__PURE__ */ describeField(5, 'machine', 'string'),
+    /* @__PURE__ */ describeField(6, 'text', 'string'),
+    /* @__PURE__ */ describeField(7, 'remedy', 'string'),
+    /* @__PURE__ */ describeField(8, 'command', 'message', { oneof: '_command', messageType: () => RemedyCommand }),
   ],
   create(init?: Partial<ClusterProblem>): ClusterProblem {
     return {
@@ -1212,7 +1175,7 @@ export function readRemedyCommand(r: WireReader, end: number): RemedyCommand {
 
 export const RemedyCommand: MessageType<RemedyCommand> = {
   typeName: 'understudy.v1.RemedyCommand',
-  fields: [/* @__PURE__ */ describeField(1, 'args', 'args', 'args', 'string', { repeated: true })],
+  fields: [/* @__PURE__ */ describeField(1, 'args', 'string', { repeated: true })],
   create(init?: Partial<RemedyCommand>): RemedyCommand {
     return { args: init?.args ?? [] };
   },
@@ -1271,12 +1234,7 @@ export function readProblemList(r: WireReader, end: number): ProblemList {
 
 export const ProblemList: MessageType<ProblemList> = {
   typeName: 'understudy.v1.ProblemList',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
-      repeated: true,
-      messageType: () => ClusterProblem,
-    }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'items', 'message', { repeated: true, messageType: () => ClusterProblem })],
   create(init?: Partial<ProblemList>): ProblemList {
     return { items: init?.items ?? [] };
   },
@@ -1334,12 +1292,7 @@ export function readPlannedActionList(r: WireReader, end: number): PlannedAction
 
 export const PlannedActionList: MessageType<PlannedActionList> = {
   typeName: 'understudy.v1.PlannedActionList',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
-      repeated: true,
-      messageType: () => PlannedAction,
-    }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'items', 'message', { repeated: true, messageType: () => PlannedAction })],
   create(init?: Partial<PlannedActionList>): PlannedActionList {
     return { items: init?.items ?? [] };
   },
@@ -1811,50 +1764,45 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
 export const LadderMember: MessageType<LadderMember> = {
   typeName: 'understudy.v1.LadderMember',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(3, 'role', 'role', 'role', 'string'),
-    /* @__PURE__ */ describeField(4, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(5, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(6, 'is_leader', 'isLeader', 'isLeader', 'bool'),
-    /* @__PURE__ */ describeField(7, 'started', 'started', 'started', 'bool'),
-    /* @__PURE__ */ describeField(8, 'answers', 'answers', 'answers', 'bool'),
-    /* @__PURE__ */ describeField(9, 'match', 'match', 'match', 'uint64'),
-    /* @__PURE__ */ describeField(10, 'lag', 'lag', 'lag', 'uint64'),
-    /* @__PURE__ */ describeField(11, 'replication', 'replication', 'replication', 'string'),
-    /* @__PURE__ */ describeField(12, 'snapshot_sent', 'snapshotSent', 'snapshotSent', 'uint64'),
-    /* @__PURE__ */ describeField(13, 'snapshot_size', 'snapshotSize', 'snapshotSize', 'uint64'),
-    /* @__PURE__ */ describeField(14, 'silent_ms', 'silentMs', 'silentMs', 'uint64'),
-    /* @__PURE__ */ describeField(15, 'close_ms', 'closeMs', 'closeMs', 'uint64'),
-    /* @__PURE__ */ describeField(16, 'last_round_ms', 'lastRoundMs', 'lastRoundMs', 'uint64'),
-    /* @__PURE__ */ describeField(17, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(18, 'promotion', 'promotion', 'promotion', 'string'),
-    /* @__PURE__ */ describeField(19, 'origin', 'origin', 'origin', 'string'),
-    /* @__PURE__ */ describeField(20, 'draining', 'draining', 'draining', 'bool'),
-    /* @__PURE__ */ describeField(21, 'registration', 'registration', 'registration', 'string'),
-    /* @__PURE__ */ describeField(22, 'hold', 'hold', 'hold', 'string'),
-    /* @__PURE__ */ describeField(23, 'replaces', 'replaces', 'replaces', 'uint64'),
-    /* @__PURE__ */ describeField(24, 'recovering', 'recovering', 'recovering', 'bool'),
-    /* @__PURE__ */ describeField(25, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
-    /* @__PURE__ */ describeField(26, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
-    /* @__PURE__ */ describeField(27, 'promotion_triggers', 'promotionTriggers', 'promotionTriggers', 'string', {
-      repeated: true,
-    }),
-    /* @__PURE__ */ describeField(28, 'pinned', 'pinned', 'pinned', 'bool'),
-    /* @__PURE__ */ describeField(29, 'fault', 'fault', 'fault', 'string', { oneof: '_fault' }),
-    /* @__PURE__ */ describeField(30, 'alarms', 'alarms', 'alarms', 'string', { oneof: '_alarms' }),
-    /* @__PURE__ */ describeField(35, 'verdict', 'verdict', 'verdict', 'message', {
-      oneof: '_verdict',
-      messageType: () => MachineVerdict,
-    }),
-    /* @__PURE__ */ describeField(40, 'performance', 'performance', 'performance', 'message', {
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'role', 'string'),
+    /* @__PURE__ */ describeField(4, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(5, 'clientURLs', 'string', { localName: 'clientUrls', repeated: true }),
+    /* @__PURE__ */ describeField(6, 'is_leader', 'bool'),
+    /* @__PURE__ */ describeField(7, 'started', 'bool'),
+    /* @__PURE__ */ describeField(8, 'answers', 'bool'),
+    /* @__PURE__ */ describeField(9, 'match', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'lag', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'replication', 'string'),
+    /* @__PURE__ */ describeField(12, 'snapshot_sent', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'snapshot_size', 'uint64'),
+    /* @__PURE__ */ describeField(14, 'silent_ms', 'uint64'),
+    /* @__PURE__ */ describeField(15, 'close_ms', 'uint64'),
+    /* @__PURE__ */ describeField(16, 'last_round_ms', 'uint64'),
+    /* @__PURE__ */ describeField(17, 'zone', 'string'),
+    /* @__PURE__ */ describeField(18, 'promotion', 'string'),
+    /* @__PURE__ */ describeField(19, 'origin', 'string'),
+    /* @__PURE__ */ describeField(20, 'draining', 'bool'),
+    /* @__PURE__ */ describeField(21, 'registration', 'string'),
+    /* @__PURE__ */ describeField(22, 'hold', 'string'),
+    /* @__PURE__ */ describeField(23, 'replaces', 'uint64'),
+    /* @__PURE__ */ describeField(24, 'recovering', 'bool'),
+    /* @__PURE__ */ describeField(25, 'min_protocol', 'uint64'),
+    /* @__PURE__ */ describeField(26, 'max_protocol', 'uint64'),
+    /* @__PURE__ */ describeField(27, 'promotion_triggers', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(28, 'pinned', 'bool'),
+    /* @__PURE__ */ describeField(29, 'fault', 'string', { oneof: '_fault' }),
+    /* @__PURE__ */ describeField(30, 'alarms', 'string', { oneof: '_alarms' }),
+    /* @__PURE__ */ describeField(35, 'verdict', 'message', { oneof: '_verdict', messageType: () => MachineVerdict }),
+    /* @__PURE__ */ describeField(40, 'performance', 'message', {
       oneof: '_performance',
       messageType: () => MemberPerformance,
     }),
-    /* @__PURE__ */ describeField(41, 'slow', 'slow', 'slow', 'bool', { oneof: '_slow' }),
-    /* @__PURE__ */ describeField(42, 'replaced_by', 'replacedBy', 'replacedBy', 'uint64', { oneof: '_replaced_by' }),
-    /* @__PURE__ */ describeField(43, 'waits_for', 'waitsFor', 'waitsFor', 'string', { oneof: '_waits_for' }),
-    /* @__PURE__ */ describeField(44, 'release', 'release', 'release', 'string', { oneof: '_release' }),
+    /* @__PURE__ */ describeField(41, 'slow', 'bool', { oneof: '_slow' }),
+    /* @__PURE__ */ describeField(42, 'replaced_by', 'uint64', { oneof: '_replaced_by' }),
+    /* @__PURE__ */ describeField(43, 'waits_for', 'string', { oneof: '_waits_for' }),
+    /* @__PURE__ */ describeField(44, 'release', 'string', { oneof: '_release' }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1986,13 +1934,10 @@ export function readMemberPerformance(r: WireReader, end: number): MemberPerform
 export const MemberPerformance: MessageType<MemberPerformance> = {
   typeName: 'understudy.v1.MemberPerformance',
   fields: [
-    /* @__PURE__ */ describeField(1, 'sync_us', 'syncUs', 'syncUs', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'round_trip_us', 'roundTripUs', 'roundTripUs', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'loop_lag_us', 'loopLagUs', 'loopLagUs', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'clients', 'clients', 'clients', 'message', {
-      oneof: '_clients',
-      messageType: () => ClientLoadList,
-    }),
+    /* @__PURE__ */ describeField(1, 'sync_us', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'round_trip_us', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'loop_lag_us', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'clients', 'message', { oneof: '_clients', messageType: () => ClientLoadList }),
   ],
   create(init?: Partial<MemberPerformance>): MemberPerformance {
     return {
@@ -2057,12 +2002,7 @@ export function readClientLoadList(r: WireReader, end: number): ClientLoadList {
 
 export const ClientLoadList: MessageType<ClientLoadList> = {
   typeName: 'understudy.v1.ClientLoadList',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
-      repeated: true,
-      messageType: () => ClientLoad,
-    }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'items', 'message', { repeated: true, messageType: () => ClientLoad })],
   create(init?: Partial<ClientLoadList>): ClientLoadList {
     return { items: init?.items ?? [] };
   },
@@ -2176,12 +2116,12 @@ export function readClientLoad(r: WireReader, end: number): ClientLoad {
 export const ClientLoad: MessageType<ClientLoad> = {
   typeName: 'understudy.v1.ClientLoad',
   fields: [
-    /* @__PURE__ */ describeField(1, 'address', 'address', 'address', 'string'),
-    /* @__PURE__ */ describeField(2, 'user', 'user', 'user', 'string'),
-    /* @__PURE__ */ describeField(3, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'calls', 'calls', 'calls', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'bytes', 'bytes', 'bytes', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'busy_us', 'busyUs', 'busyUs', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'address', 'string'),
+    /* @__PURE__ */ describeField(2, 'user', 'string'),
+    /* @__PURE__ */ describeField(3, 'span_ms', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'calls', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'bytes', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'busy_us', 'uint64'),
   ],
   create(init?: Partial<ClientLoad>): ClientLoad {
     return {
@@ -2367,23 +2307,14 @@ export function readMemberViewResponse(r: WireReader, end: number): MemberViewRe
 export const MemberViewResponse: MessageType<MemberViewResponse> = {
   typeName: 'understudy.v1.MemberViewResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'leader', 'leader', 'leader', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => LadderMember,
-    }),
-    /* @__PURE__ */ describeField(6, 'faults', 'faults', 'faults', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(7, 'log_end', 'logEnd', 'logEnd', 'message', {
-      oneof: '_log_end',
-      messageType: () => LogEnd,
-    }),
-    /* @__PURE__ */ describeField(8, 'problems', 'problems', 'problems', 'message', {
-      oneof: '_problems',
-      messageType: () => ProblemList,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'last_index', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'applied_index', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(6, 'faults', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(7, 'log_end', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
+    /* @__PURE__ */ describeField(8, 'problems', 'message', { oneof: '_problems', messageType: () => ProblemList }),
   ],
   create(init?: Partial<MemberViewResponse>): MemberViewResponse {
     return {
@@ -2474,9 +2405,9 @@ export function readLogEnd(r: WireReader, end: number): LogEnd {
 export const LogEnd: MessageType<LogEnd> = {
   typeName: 'understudy.v1.LogEnd',
   fields: [
-    /* @__PURE__ */ describeField(1, 'term', 'term', 'term', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'index', 'index', 'index', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'state_lost', 'stateLost', 'stateLost', 'bool'),
+    /* @__PURE__ */ describeField(1, 'term', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'index', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'state_lost', 'bool'),
   ],
   create(init?: Partial<LogEnd>): LogEnd {
     return { term: init?.term ?? 0, index: init?.index ?? 0, stateLost: init?.stateLost ?? false };
@@ -2545,8 +2476,8 @@ export function readMemberRef(r: WireReader, end: number): MemberRef {
 export const MemberRef: MessageType<MemberRef> = {
   typeName: 'understudy.v1.MemberRef',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'name', 'string'),
   ],
   create(init?: Partial<MemberRef>): MemberRef {
     return { id: init?.id ?? 0, name: init?.name ?? '' };
@@ -2637,13 +2568,10 @@ export function readPlannedAction(r: WireReader, end: number): PlannedAction {
 export const PlannedAction: MessageType<PlannedAction> = {
   typeName: 'understudy.v1.PlannedAction',
   fields: [
-    /* @__PURE__ */ describeField(1, 'type', 'type', 'type', 'string'),
-    /* @__PURE__ */ describeField(2, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => MemberRef,
-    }),
-    /* @__PURE__ */ describeField(4, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(1, 'type', 'string'),
+    /* @__PURE__ */ describeField(2, 'text', 'string'),
+    /* @__PURE__ */ describeField(3, 'members', 'message', { repeated: true, messageType: () => MemberRef }),
+    /* @__PURE__ */ describeField(4, 'registration', 'string'),
   ],
   create(init?: Partial<PlannedAction>): PlannedAction {
     return {
@@ -2750,11 +2678,11 @@ export function readPlanHold(r: WireReader, end: number): PlanHold {
 export const PlanHold: MessageType<PlanHold> = {
   typeName: 'understudy.v1.PlanHold',
   fields: [
-    /* @__PURE__ */ describeField(1, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'reason', 'reason', 'reason', 'string'),
-    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(4, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'registration', 'registration', 'registration', 'string'),
+    /* @__PURE__ */ describeField(1, 'member_ID', 'uint64', { localName: 'memberId' }),
+    /* @__PURE__ */ describeField(2, 'reason', 'string'),
+    /* @__PURE__ */ describeField(3, 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'wait_ms', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'registration', 'string'),
   ],
   create(init?: Partial<PlanHold>): PlanHold {
     return {
@@ -2883,13 +2811,13 @@ export function readDecision(r: WireReader, end: number): Decision {
 export const Decision: MessageType<Decision> = {
   typeName: 'understudy.v1.Decision',
   fields: [
-    /* @__PURE__ */ describeField(1, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'term', 'term', 'term', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'type', 'type', 'type', 'string'),
-    /* @__PURE__ */ describeField(4, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(5, 'outcome', 'outcome', 'outcome', 'string'),
-    /* @__PURE__ */ describeField(6, 'detail', 'detail', 'detail', 'string'),
-    /* @__PURE__ */ describeField(7, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'time_ms', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'term', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'type', 'string'),
+    /* @__PURE__ */ describeField(4, 'text', 'string'),
+    /* @__PURE__ */ describeField(5, 'outcome', 'string'),
+    /* @__PURE__ */ describeField(6, 'detail', 'string'),
+    /* @__PURE__ */ describeField(7, 'config_index', 'uint64'),
   ],
   create(init?: Partial<Decision>): Decision {
     return {
@@ -2968,11 +2896,8 @@ export function readPlanRequest(r: WireReader, end: number): PlanRequest {
 export const PlanRequest: MessageType<PlanRequest> = {
   typeName: 'understudy.v1.PlanRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'policy', 'policy', 'policy', 'message', {
-      repeated: true,
-      messageType: () => PolicyField,
-    }),
-    /* @__PURE__ */ describeField(2, 'ignore_paused', 'ignorePaused', 'ignorePaused', 'bool'),
+    /* @__PURE__ */ describeField(1, 'policy', 'message', { repeated: true, messageType: () => PolicyField }),
+    /* @__PURE__ */ describeField(2, 'ignore_paused', 'bool'),
   ],
   create(init?: Partial<PlanRequest>): PlanRequest {
     return { policy: init?.policy ?? [], ignorePaused: init?.ignorePaused ?? false };
@@ -3084,18 +3009,12 @@ export function readPlanResponse(r: WireReader, end: number): PlanResponse {
 export const PlanResponse: MessageType<PlanResponse> = {
   typeName: 'understudy.v1.PlanResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'actions', 'actions', 'actions', 'message', {
-      repeated: true,
-      messageType: () => PlannedAction,
-    }),
-    /* @__PURE__ */ describeField(3, 'holds', 'holds', 'holds', 'message', {
-      repeated: true,
-      messageType: () => PlanHold,
-    }),
-    /* @__PURE__ */ describeField(4, 'slack', 'slack', 'slack', 'int64'),
-    /* @__PURE__ */ describeField(5, 'explain', 'explain', 'explain', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(6, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'actions', 'message', { repeated: true, messageType: () => PlannedAction }),
+    /* @__PURE__ */ describeField(3, 'holds', 'message', { repeated: true, messageType: () => PlanHold }),
+    /* @__PURE__ */ describeField(4, 'slack', 'int64'),
+    /* @__PURE__ */ describeField(5, 'explain', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(6, 'next_check_ms', 'uint64'),
   ],
   create(init?: Partial<PlanResponse>): PlanResponse {
     return {
@@ -3171,10 +3090,7 @@ export function readPolicyField(r: WireReader, end: number): PolicyField {
 
 export const PolicyField: MessageType<PolicyField> = {
   typeName: 'understudy.v1.PolicyField',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'string'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'string'), /* @__PURE__ */ describeField(2, 'value', 'string')],
   create(init?: Partial<PolicyField>): PolicyField {
     return { name: init?.name ?? '', value: init?.value ?? '' };
   },
@@ -3274,13 +3190,11 @@ export function readPolicySetting(r: WireReader, end: number): PolicySetting {
 export const PolicySetting: MessageType<PolicySetting> = {
   typeName: 'understudy.v1.PolicySetting',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'string'),
-    /* @__PURE__ */ describeField(3, 'default_value', 'defaultValue', 'defaultValue', 'string'),
-    /* @__PURE__ */ describeField(4, 'is_set', 'isSet', 'isSet', 'bool'),
-    /* @__PURE__ */ describeField(5, 'by_automation', 'byAutomation', 'byAutomation', 'bool', {
-      oneof: '_by_automation',
-    }),
+    /* @__PURE__ */ describeField(1, 'name', 'string'),
+    /* @__PURE__ */ describeField(2, 'value', 'string'),
+    /* @__PURE__ */ describeField(3, 'default_value', 'string'),
+    /* @__PURE__ */ describeField(4, 'is_set', 'bool'),
+    /* @__PURE__ */ describeField(5, 'by_automation', 'bool', { oneof: '_by_automation' }),
   ],
   create(init?: Partial<PolicySetting>): PolicySetting {
     return {
@@ -3419,13 +3333,10 @@ export function readPolicyGetResponse(r: WireReader, end: number): PolicyGetResp
 export const PolicyGetResponse: MessageType<PolicyGetResponse> = {
   typeName: 'understudy.v1.PolicyGetResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'settings', 'settings', 'settings', 'message', {
-      repeated: true,
-      messageType: () => PolicySetting,
-    }),
-    /* @__PURE__ */ describeField(4, 'shared_flags', 'sharedFlags', 'sharedFlags', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'settings', 'message', { repeated: true, messageType: () => PolicySetting }),
+    /* @__PURE__ */ describeField(4, 'shared_flags', 'message', {
       oneof: '_shared_flags',
       messageType: () => SharedFlags,
     }),
@@ -3506,11 +3417,8 @@ export function readSharedFlags(r: WireReader, end: number): SharedFlags {
 export const SharedFlags: MessageType<SharedFlags> = {
   typeName: 'understudy.v1.SharedFlags',
   fields: [
-    /* @__PURE__ */ describeField(1, 'items', 'items', 'items', 'message', {
-      repeated: true,
-      messageType: () => PolicyField,
-    }),
-    /* @__PURE__ */ describeField(2, 'withheld', 'withheld', 'withheld', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'items', 'message', { repeated: true, messageType: () => PolicyField }),
+    /* @__PURE__ */ describeField(2, 'withheld', 'string', { repeated: true }),
   ],
   create(init?: Partial<SharedFlags>): SharedFlags {
     return { items: init?.items ?? [], withheld: init?.withheld ?? [] };
@@ -3592,12 +3500,9 @@ export function readPolicySetRequest(r: WireReader, end: number): PolicySetReque
 export const PolicySetRequest: MessageType<PolicySetRequest> = {
   typeName: 'understudy.v1.PolicySetRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'fields', 'fields', 'fields', 'message', {
-      repeated: true,
-      messageType: () => PolicyField,
-    }),
-    /* @__PURE__ */ describeField(2, 'reset', 'reset', 'reset', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(3, 'version', 'version', 'version', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'fields', 'message', { repeated: true, messageType: () => PolicyField }),
+    /* @__PURE__ */ describeField(2, 'reset', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(3, 'version', 'uint64'),
   ],
   create(init?: Partial<PolicySetRequest>): PolicySetRequest {
     return { fields: init?.fields ?? [], reset: init?.reset ?? [], version: init?.version ?? 0 };
@@ -3678,12 +3583,9 @@ export function readPolicySetResponse(r: WireReader, end: number): PolicySetResp
 export const PolicySetResponse: MessageType<PolicySetResponse> = {
   typeName: 'understudy.v1.PolicySetResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'settings', 'settings', 'settings', 'message', {
-      repeated: true,
-      messageType: () => PolicySetting,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'version', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'settings', 'message', { repeated: true, messageType: () => PolicySetting }),
   ],
   create(init?: Partial<PolicySetResponse>): PolicySetResponse {
     return { header: init?.header, version: init?.version ?? 0, settings: init?.settings ?? [] };
@@ -3784,11 +3686,11 @@ export function readAddMemberRequest(r: WireReader, end: number): AddMemberReque
 export const AddMemberRequest: MessageType<AddMemberRequest> = {
   typeName: 'understudy.v1.AddMemberRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(2, 'role', 'role', 'role', 'enum', { enumType: AddedRoleEnum }),
-    /* @__PURE__ */ describeField(3, 'promote', 'promote', 'promote', 'string'),
-    /* @__PURE__ */ describeField(4, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(5, 'name', 'name', 'name', 'string', { oneof: '_name' }),
+    /* @__PURE__ */ describeField(1, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(2, 'role', 'enum', { enumType: AddedRoleEnum }),
+    /* @__PURE__ */ describeField(3, 'promote', 'string'),
+    /* @__PURE__ */ describeField(4, 'zone', 'string'),
+    /* @__PURE__ */ describeField(5, 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<AddMemberRequest>): AddMemberRequest {
     return {
@@ -3876,12 +3778,9 @@ export function readAddMemberResponse(r: WireReader, end: number): AddMemberResp
 export const AddMemberResponse: MessageType<AddMemberResponse> = {
   typeName: 'understudy.v1.AddMemberResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'member', 'member', 'member', 'message', { messageType: () => LadderMember }),
-    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => LadderMember,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'member', 'message', { messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(3, 'members', 'message', { repeated: true, messageType: () => LadderMember }),
   ],
   create(init?: Partial<AddMemberResponse>): AddMemberResponse {
     return { header: init?.header, member: init?.member, members: init?.members ?? [] };
@@ -3939,7 +3838,7 @@ export function readPromoteMemberRequest(r: WireReader, end: number): PromoteMem
 
 export const PromoteMemberRequest: MessageType<PromoteMemberRequest> = {
   typeName: 'understudy.v1.PromoteMemberRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' })],
   create(init?: Partial<PromoteMemberRequest>): PromoteMemberRequest {
     return { id: init?.id ?? 0 };
   },
@@ -4020,12 +3919,9 @@ export function readPromoteMemberResponse(r: WireReader, end: number): PromoteMe
 export const PromoteMemberResponse: MessageType<PromoteMemberResponse> = {
   typeName: 'understudy.v1.PromoteMemberResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => LadderMember,
-    }),
-    /* @__PURE__ */ describeField(3, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(3, 'changed', 'bool'),
   ],
   create(init?: Partial<PromoteMemberResponse>): PromoteMemberResponse {
     return { header: init?.header, members: init?.members ?? [], changed: init?.changed ?? false };
@@ -4083,7 +3979,7 @@ export function readDemoteMemberRequest(r: WireReader, end: number): DemoteMembe
 
 export const DemoteMemberRequest: MessageType<DemoteMemberRequest> = {
   typeName: 'understudy.v1.DemoteMemberRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' })],
   create(init?: Partial<DemoteMemberRequest>): DemoteMemberRequest {
     return { id: init?.id ?? 0 };
   },
@@ -4164,12 +4060,9 @@ export function readDemoteMemberResponse(r: WireReader, end: number): DemoteMemb
 export const DemoteMemberResponse: MessageType<DemoteMemberResponse> = {
   typeName: 'understudy.v1.DemoteMemberResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => LadderMember,
-    }),
-    /* @__PURE__ */ describeField(3, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(3, 'changed', 'bool'),
   ],
   create(init?: Partial<DemoteMemberResponse>): DemoteMemberResponse {
     return { header: init?.header, members: init?.members ?? [], changed: init?.changed ?? false };
@@ -4260,10 +4153,10 @@ export function readReplaceMemberRequest(r: WireReader, end: number): ReplaceMem
 export const ReplaceMemberRequest: MessageType<ReplaceMemberRequest> = {
   typeName: 'understudy.v1.ReplaceMemberRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(3, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(4, 'name', 'name', 'name', 'string', { oneof: '_name' }),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(3, 'zone', 'string'),
+    /* @__PURE__ */ describeField(4, 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<ReplaceMemberRequest>): ReplaceMemberRequest {
     return { id: init?.id ?? 0, peerUrls: init?.peerUrls ?? [], zone: init?.zone ?? '', name: init?.name };
@@ -4346,12 +4239,9 @@ export function readReplaceMemberResponse(r: WireReader, end: number): ReplaceMe
 export const ReplaceMemberResponse: MessageType<ReplaceMemberResponse> = {
   typeName: 'understudy.v1.ReplaceMemberResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'member', 'member', 'member', 'message', { messageType: () => LadderMember }),
-    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => LadderMember,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'member', 'message', { messageType: () => LadderMember }),
+    /* @__PURE__ */ describeField(3, 'members', 'message', { repeated: true, messageType: () => LadderMember }),
   ],
   create(init?: Partial<ReplaceMemberResponse>): ReplaceMemberResponse {
     return { header: init?.header, member: init?.member, members: init?.members ?? [] };
@@ -4420,8 +4310,8 @@ export function readDrainRequest(r: WireReader, end: number): DrainRequest {
 export const DrainRequest: MessageType<DrainRequest> = {
   typeName: 'understudy.v1.DrainRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'cancel', 'cancel', 'cancel', 'bool'),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'cancel', 'bool'),
   ],
   create(init?: Partial<DrainRequest>): DrainRequest {
     return { id: init?.id ?? 0, cancel: init?.cancel ?? false };
@@ -4492,11 +4382,8 @@ export function readDrainResponse(r: WireReader, end: number): DrainResponse {
 export const DrainResponse: MessageType<DrainResponse> = {
   typeName: 'understudy.v1.DrainResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => LadderMember,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'members', 'message', { repeated: true, messageType: () => LadderMember }),
   ],
   create(init?: Partial<DrainResponse>): DrainResponse {
     return { header: init?.header, members: init?.members ?? [] };
@@ -4606,8 +4493,8 @@ export function readPauseResponse(r: WireReader, end: number): PauseResponse {
 export const PauseResponse: MessageType<PauseResponse> = {
   typeName: 'understudy.v1.PauseResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'changed', 'bool'),
   ],
   create(init?: Partial<PauseResponse>): PauseResponse {
     return { header: init?.header, changed: init?.changed ?? false };
@@ -4717,8 +4604,8 @@ export function readResumeResponse(r: WireReader, end: number): ResumeResponse {
 export const ResumeResponse: MessageType<ResumeResponse> = {
   typeName: 'understudy.v1.ResumeResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'changed', 'bool'),
   ],
   create(init?: Partial<ResumeResponse>): ResumeResponse {
     return { header: init?.header, changed: init?.changed ?? false };
@@ -4829,11 +4716,8 @@ export function readStandbyListResponse(r: WireReader, end: number): StandbyList
 export const StandbyListResponse: MessageType<StandbyListResponse> = {
   typeName: 'understudy.v1.StandbyListResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'standbys', 'standbys', 'standbys', 'message', {
-      repeated: true,
-      messageType: () => StandbyEntry,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'standbys', 'message', { repeated: true, messageType: () => StandbyEntry }),
   ],
   create(init?: Partial<StandbyListResponse>): StandbyListResponse {
     return { header: init?.header, standbys: init?.standbys ?? [] };
@@ -5089,27 +4973,24 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
 export const StandbyEntry: MessageType<StandbyEntry> = {
   typeName: 'understudy.v1.StandbyEntry',
   fields: [
-    /* @__PURE__ */ describeField(1, 'registration', 'registration', 'registration', 'string'),
-    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(5, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(6, 'standby_only', 'standbyOnly', 'standbyOnly', 'bool'),
-    /* @__PURE__ */ describeField(7, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
-    /* @__PURE__ */ describeField(9, 'connected', 'connected', 'connected', 'bool'),
-    /* @__PURE__ */ describeField(10, 'silent_ms', 'silentMs', 'silentMs', 'uint64'),
-    /* @__PURE__ */ describeField(11, 'reserved', 'reserved', 'reserved', 'bool'),
-    /* @__PURE__ */ describeField(12, 'reserved_for', 'reservedFor', 'reservedFor', 'uint64'),
-    /* @__PURE__ */ describeField(13, 'drained', 'drained', 'drained', 'bool'),
-    /* @__PURE__ */ describeField(14, 'failed_activations', 'failedActivations', 'failedActivations', 'uint64'),
-    /* @__PURE__ */ describeField(15, 'purpose', 'purpose', 'purpose', 'string'),
-    /* @__PURE__ */ describeField(16, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
-    /* @__PURE__ */ describeField(20, 'verdict', 'verdict', 'verdict', 'message', {
-      oneof: '_verdict',
-      messageType: () => MachineVerdict,
-    }),
-    /* @__PURE__ */ describeField(21, 'release', 'release', 'release', 'string', { oneof: '_release' }),
+    /* @__PURE__ */ describeField(1, 'registration', 'string'),
+    /* @__PURE__ */ describeField(2, 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(4, 'clientURLs', 'string', { localName: 'clientUrls', repeated: true }),
+    /* @__PURE__ */ describeField(5, 'zone', 'string'),
+    /* @__PURE__ */ describeField(6, 'standby_only', 'bool'),
+    /* @__PURE__ */ describeField(7, 'min_protocol', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'max_protocol', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'connected', 'bool'),
+    /* @__PURE__ */ describeField(10, 'silent_ms', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'reserved', 'bool'),
+    /* @__PURE__ */ describeField(12, 'reserved_for', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'drained', 'bool'),
+    /* @__PURE__ */ describeField(14, 'failed_activations', 'uint64'),
+    /* @__PURE__ */ describeField(15, 'purpose', 'string'),
+    /* @__PURE__ */ describeField(16, 'untrusted', 'string', { oneof: '_untrusted' }),
+    /* @__PURE__ */ describeField(20, 'verdict', 'message', { oneof: '_verdict', messageType: () => MachineVerdict }),
+    /* @__PURE__ */ describeField(21, 'release', 'string', { oneof: '_release' }),
   ],
   create(init?: Partial<StandbyEntry>): StandbyEntry {
     return {
@@ -5187,7 +5068,7 @@ export function readStandbyApproveRequest(r: WireReader, end: number): StandbyAp
 
 export const StandbyApproveRequest: MessageType<StandbyApproveRequest> = {
   typeName: 'understudy.v1.StandbyApproveRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'standby', 'standby', 'standby', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'standby', 'string')],
   create(init?: Partial<StandbyApproveRequest>): StandbyApproveRequest {
     return { standby: init?.standby ?? '' };
   },
@@ -5268,9 +5149,9 @@ export function readStandbyApproveResponse(r: WireReader, end: number): StandbyA
 export const StandbyApproveResponse: MessageType<StandbyApproveResponse> = {
   typeName: 'understudy.v1.StandbyApproveResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'standby', 'standby', 'standby', 'message', { messageType: () => StandbyEntry }),
-    /* @__PURE__ */ describeField(3, 'changed', 'changed', 'changed', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'standby', 'message', { messageType: () => StandbyEntry }),
+    /* @__PURE__ */ describeField(3, 'changed', 'bool'),
   ],
   create(init?: Partial<StandbyApproveResponse>): StandbyApproveResponse {
     return { header: init?.header, standby: init?.standby, changed: init?.changed ?? false };
@@ -5329,7 +5210,7 @@ export function readStandbyRemoveRequest(r: WireReader, end: number): StandbyRem
 
 export const StandbyRemoveRequest: MessageType<StandbyRemoveRequest> = {
   typeName: 'understudy.v1.StandbyRemoveRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'standby', 'standby', 'standby', 'string')],
+  fields: [/* @__PURE__ */ describeField(1, 'standby', 'string')],
   create(init?: Partial<StandbyRemoveRequest>): StandbyRemoveRequest {
     return { standby: init?.standby ?? '' };
   },
@@ -5400,8 +5281,8 @@ export function readStandbyRemoveResponse(r: WireReader, end: number): StandbyRe
 export const StandbyRemoveResponse: MessageType<StandbyRemoveResponse> = {
   typeName: 'understudy.v1.StandbyRemoveResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'standby', 'standby', 'standby', 'message', { messageType: () => StandbyEntry }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'standby', 'message', { messageType: () => StandbyEntry }),
   ],
   create(init?: Partial<StandbyRemoveResponse>): StandbyRemoveResponse {
     return { header: init?.header, standby: init?.standby };
@@ -5500,7 +5381,7 @@ export function readLocateResponse(r: WireReader, end: number): LocateResponse {
 
 export const LocateResponse: MessageType<LocateResponse> = {
   typeName: 'understudy.v1.LocateResponse',
-  fields: [/* @__PURE__ */ describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true })],
+  fields: [/* @__PURE__ */ describeField(1, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true })],
   create(init?: Partial<LocateResponse>): LocateResponse {
     return { peerUrls: init?.peerUrls ?? [] };
   },
@@ -5758,26 +5639,24 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
 export const StandbyReport: MessageType<StandbyReport> = {
   typeName: 'understudy.v1.StandbyReport',
   fields: [
-    /* @__PURE__ */ describeField(1, 'registration', 'registration', 'registration', 'string'),
-    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'clientURLs', 'clientURLs', 'clientUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(5, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(6, 'standby_only', 'standbyOnly', 'standbyOnly', 'bool'),
-    /* @__PURE__ */ describeField(7, 'min_protocol', 'minProtocol', 'minProtocol', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
-    /* @__PURE__ */ describeField(9, 'cluster_ID', 'clusterID', 'clusterId', 'uint64'),
-    /* @__PURE__ */ describeField(10, 'leaving', 'leaving', 'leaving', 'bool'),
-    /* @__PURE__ */ describeField(11, 'config_index', 'configIndex', 'configIndex', 'uint64'),
-    /* @__PURE__ */ describeField(12, 'proof', 'proof', 'proof', 'bytes', { oneof: '_proof' }),
-    /* @__PURE__ */ describeField(13, 'watch', 'watch', 'watch', 'bool', { oneof: '_watch' }),
-    /* @__PURE__ */ describeField(15, 'more_proofs', 'moreProofs', 'moreProofs', 'bytes', { oneof: '_more_proofs' }),
-    /* @__PURE__ */ describeField(16, 'kept_folders', 'keptFolders', 'keptFolders', 'string', {
-      oneof: '_kept_folders',
-    }),
-    /* @__PURE__ */ describeField(17, 'kept_bytes', 'keptBytes', 'keptBytes', 'uint64', { oneof: '_kept_bytes' }),
-    /* @__PURE__ */ describeField(18, 'release', 'release', 'release', 'string', { oneof: '_release' }),
-    /* @__PURE__ */ describeField(40, 'host_report', 'hostReport', 'hostReport', 'bytes', { oneof: '_host_report' }),
+    /* @__PURE__ */ describeField(1, 'registration', 'string'),
+    /* @__PURE__ */ describeField(2, 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(4, 'clientURLs', 'string', { localName: 'clientUrls', repeated: true }),
+    /* @__PURE__ */ describeField(5, 'zone', 'string'),
+    /* @__PURE__ */ describeField(6, 'standby_only', 'bool'),
+    /* @__PURE__ */ describeField(7, 'min_protocol', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'max_protocol', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'cluster_ID', 'uint64', { localName: 'clusterId' }),
+    /* @__PURE__ */ describeField(10, 'leaving', 'bool'),
+    /* @__PURE__ */ describeField(11, 'config_index', 'uint64'),
+    /* @__PURE__ */ describeField(12, 'proof', 'bytes', { oneof: '_proof' }),
+    /* @__PURE__ */ describeField(13, 'watch', 'bool', { oneof: '_watch' }),
+    /* @__PURE__ */ describeField(15, 'more_proofs', 'bytes', { oneof: '_more_proofs' }),
+    /* @__PURE__ */ describeField(16, 'kept_folders', 'string', { oneof: '_kept_folders' }),
+    /* @__PURE__ */ describeField(17, 'kept_bytes', 'uint64', { oneof: '_kept_bytes' }),
+    /* @__PURE__ */ describeField(18, 'release', 'string', { oneof: '_release' }),
+    /* @__PURE__ */ describeField(40, 'host_report', 'bytes', { oneof: '_host_report' }),
   ],
   create(init?: Partial<StandbyReport>): StandbyReport {
     return {
@@ -6001,24 +5880,19 @@ export function readStandbyInstruction(r: WireReader, end: number): StandbyInstr
 export const StandbyInstruction: MessageType<StandbyInstruction> = {
   typeName: 'understudy.v1.StandbyInstruction',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'cluster_ID', 'clusterID', 'clusterId', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => Member,
-    }),
-    /* @__PURE__ */ describeField(4, 'leader', 'leader', 'leader', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'policy', 'policy', 'policy', 'message', { messageType: () => StandbyPolicy }),
-    /* @__PURE__ */ describeField(6, 'next_check_ms', 'nextCheckMs', 'nextCheckMs', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'reserved', 'reserved', 'reserved', 'bool'),
-    /* @__PURE__ */ describeField(8, 'activation', 'activation', 'activation', 'message', {
-      messageType: () => StandbyActivation,
-    }),
-    /* @__PURE__ */ describeField(9, 'removal', 'removal', 'removal', 'message', { messageType: () => StandbyRemoval }),
-    /* @__PURE__ */ describeField(10, 'config_index', 'configIndex', 'configIndex', 'uint64'),
-    /* @__PURE__ */ describeField(11, 'challenge', 'challenge', 'challenge', 'bytes', { oneof: '_challenge' }),
-    /* @__PURE__ */ describeField(12, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
-    /* @__PURE__ */ describeField(13, 'unfit', 'unfit', 'unfit', 'string', { oneof: '_unfit' }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'cluster_ID', 'uint64', { localName: 'clusterId' }),
+    /* @__PURE__ */ describeField(3, 'members', 'message', { repeated: true, messageType: () => Member }),
+    /* @__PURE__ */ describeField(4, 'leader', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'policy', 'message', { messageType: () => StandbyPolicy }),
+    /* @__PURE__ */ describeField(6, 'next_check_ms', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'reserved', 'bool'),
+    /* @__PURE__ */ describeField(8, 'activation', 'message', { messageType: () => StandbyActivation }),
+    /* @__PURE__ */ describeField(9, 'removal', 'message', { messageType: () => StandbyRemoval }),
+    /* @__PURE__ */ describeField(10, 'config_index', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'challenge', 'bytes', { oneof: '_challenge' }),
+    /* @__PURE__ */ describeField(12, 'untrusted', 'string', { oneof: '_untrusted' }),
+    /* @__PURE__ */ describeField(13, 'unfit', 'string', { oneof: '_unfit' }),
   ],
   create(init?: Partial<StandbyInstruction>): StandbyInstruction {
     return {
@@ -6113,9 +5987,9 @@ export function readStandbyPolicy(r: WireReader, end: number): StandbyPolicy {
 export const StandbyPolicy: MessageType<StandbyPolicy> = {
   typeName: 'understudy.v1.StandbyPolicy',
   fields: [
-    /* @__PURE__ */ describeField(1, 'active_size', 'activeSize', 'activeSize', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'sync_interval_ms', 'syncIntervalMs', 'syncIntervalMs', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'remove_delay_ms', 'removeDelayMs', 'removeDelayMs', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'active_size', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'sync_interval_ms', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'remove_delay_ms', 'uint64'),
   ],
   create(init?: Partial<StandbyPolicy>): StandbyPolicy {
     return {
@@ -6200,9 +6074,9 @@ export function readStandbyActivation(r: WireReader, end: number): StandbyActiva
 export const StandbyActivation: MessageType<StandbyActivation> = {
   typeName: 'understudy.v1.StandbyActivation',
   fields: [
-    /* @__PURE__ */ describeField(1, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'token', 'token', 'token', 'string'),
-    /* @__PURE__ */ describeField(3, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'member_ID', 'uint64', { localName: 'memberId' }),
+    /* @__PURE__ */ describeField(2, 'token', 'string'),
+    /* @__PURE__ */ describeField(3, 'config_index', 'uint64'),
   ],
   create(init?: Partial<StandbyActivation>): StandbyActivation {
     return { memberId: init?.memberId ?? 0, token: init?.token ?? '', configIndex: init?.configIndex ?? 0 };
@@ -6272,10 +6146,7 @@ export function readStandbyRemoval(r: WireReader, end: number): StandbyRemoval {
 
 export const StandbyRemoval: MessageType<StandbyRemoval> = {
   typeName: 'understudy.v1.StandbyRemoval',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'reason', 'reason', 'reason', 'string'),
-    /* @__PURE__ */ describeField(2, 'text', 'text', 'text', 'string'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'reason', 'string'), /* @__PURE__ */ describeField(2, 'text', 'string')],
   create(init?: Partial<StandbyRemoval>): StandbyRemoval {
     return { reason: init?.reason ?? '', text: init?.text ?? '' };
   },
@@ -6366,10 +6237,10 @@ export function readLeaveRequest(r: WireReader, end: number): LeaveRequest {
 export const LeaveRequest: MessageType<LeaveRequest> = {
   typeName: 'understudy.v1.LeaveRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'timeout_ms', 'timeoutMs', 'timeoutMs', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'stops', 'stops', 'stops', 'bool'),
-    /* @__PURE__ */ describeField(4, 'only_asks', 'onlyAsks', 'onlyAsks', 'bool', { oneof: '_only_asks' }),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'timeout_ms', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'stops', 'bool'),
+    /* @__PURE__ */ describeField(4, 'only_asks', 'bool', { oneof: '_only_asks' }),
   ],
   create(init?: Partial<LeaveRequest>): LeaveRequest {
     return {
@@ -6466,10 +6337,10 @@ export function readLeaveResponse(r: WireReader, end: number): LeaveResponse {
 export const LeaveResponse: MessageType<LeaveResponse> = {
   typeName: 'understudy.v1.LeaveResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'left', 'left', 'left', 'bool'),
-    /* @__PURE__ */ describeField(3, 'waits_for', 'waitsFor', 'waitsFor', 'string'),
-    /* @__PURE__ */ describeField(4, 'stays', 'stays', 'stays', 'bool', { oneof: '_stays' }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'left', 'bool'),
+    /* @__PURE__ */ describeField(3, 'waits_for', 'string'),
+    /* @__PURE__ */ describeField(4, 'stays', 'bool', { oneof: '_stays' }),
   ],
   create(init?: Partial<LeaveResponse>): LeaveResponse {
     return { header: init?.header, left: init?.left ?? false, waitsFor: init?.waitsFor ?? '', stays: init?.stays };
@@ -6527,7 +6398,7 @@ export function readCancelLeaveRequest(r: WireReader, end: number): CancelLeaveR
 
 export const CancelLeaveRequest: MessageType<CancelLeaveRequest> = {
   typeName: 'understudy.v1.CancelLeaveRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' })],
   create(init?: Partial<CancelLeaveRequest>): CancelLeaveRequest {
     return { id: init?.id ?? 0 };
   },
@@ -6597,8 +6468,8 @@ export function readCancelLeaveResponse(r: WireReader, end: number): CancelLeave
 export const CancelLeaveResponse: MessageType<CancelLeaveResponse> = {
   typeName: 'understudy.v1.CancelLeaveResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'left', 'left', 'left', 'bool'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'left', 'bool'),
   ],
   create(init?: Partial<CancelLeaveResponse>): CancelLeaveResponse {
     return { header: init?.header, left: init?.left ?? false };
@@ -6668,10 +6539,7 @@ export function readObserveRequest(r: WireReader, end: number): ObserveRequest {
 
 export const ObserveRequest: MessageType<ObserveRequest> = {
   typeName: 'understudy.v1.ObserveRequest',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'user', 'user', 'user', 'string'),
-    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'user', 'string'), /* @__PURE__ */ describeField(2, 'password', 'string')],
   create(init?: Partial<ObserveRequest>): ObserveRequest {
     return { user: init?.user ?? '', password: init?.password ?? '' };
   },
@@ -6764,16 +6632,10 @@ export function readObservation(r: WireReader, end: number): Observation {
 export const Observation: MessageType<Observation> = {
   typeName: 'understudy.v1.Observation',
   fields: [
-    /* @__PURE__ */ describeField(1, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
-    /* @__PURE__ */ describeField(2, 'events', 'events', 'events', 'message', {
-      repeated: true,
-      messageType: () => ClusterEvent,
-    }),
-    /* @__PURE__ */ describeField(3, 'series', 'series', 'series', 'message', {
-      repeated: true,
-      messageType: () => MemberSeries,
-    }),
-    /* @__PURE__ */ describeField(4, 'whole', 'whole', 'whole', 'bool'),
+    /* @__PURE__ */ describeField(1, 'state', 'message', { messageType: () => ClusterState }),
+    /* @__PURE__ */ describeField(2, 'events', 'message', { repeated: true, messageType: () => ClusterEvent }),
+    /* @__PURE__ */ describeField(3, 'series', 'message', { repeated: true, messageType: () => MemberSeries }),
+    /* @__PURE__ */ describeField(4, 'whole', 'bool'),
   ],
   create(init?: Partial<Observation>): Observation {
     return { state: init?.state, events: init?.events ?? [], series: init?.series ?? [], whole: init?.whole ?? false };
@@ -7057,47 +6919,25 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
 export const ClusterState: MessageType<ClusterState> = {
   typeName: 'understudy.v1.ClusterState',
   fields: [
-    /* @__PURE__ */ describeField(1, 'condition', 'condition', 'condition', 'string'),
-    /* @__PURE__ */ describeField(2, 'summary', 'summary', 'summary', 'string'),
-    /* @__PURE__ */ describeField(3, 'advice', 'advice', 'advice', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'served_by', 'servedBy', 'servedBy', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'confirmed', 'confirmed', 'confirmed', 'bool'),
-    /* @__PURE__ */ describeField(7, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'status', 'status', 'status', 'message', {
-      messageType: () => ClusterStatusResponse,
-    }),
-    /* @__PURE__ */ describeField(9, 'standbys', 'standbys', 'standbys', 'message', {
-      repeated: true,
-      messageType: () => StandbyEntry,
-    }),
-    /* @__PURE__ */ describeField(10, 'reports', 'reports', 'reports', 'message', {
-      repeated: true,
-      messageType: () => MemberReport,
-    }),
-    /* @__PURE__ */ describeField(11, 'policy', 'policy', 'policy', 'message', {
-      repeated: true,
-      messageType: () => PolicySetting,
-    }),
-    /* @__PURE__ */ describeField(12, 'next', 'next', 'next', 'message', {
-      repeated: true,
-      messageType: () => TimelineStep,
-    }),
-    /* @__PURE__ */ describeField(13, 'alarms', 'alarms', 'alarms', 'message', {
-      repeated: true,
-      messageType: () => ClusterAlarm,
-    }),
-    /* @__PURE__ */ describeField(14, 'cluster_version', 'clusterVersion', 'clusterVersion', 'uint64'),
-    /* @__PURE__ */ describeField(15, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
-    /* @__PURE__ */ describeField(16, 'notes', 'notes', 'notes', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(17, 'migration', 'migration', 'migration', 'message', {
-      messageType: () => MigrationStatus,
-    }),
-    /* @__PURE__ */ describeField(18, 'backup', 'backup', 'backup', 'message', { messageType: () => BackupStatus }),
-    /* @__PURE__ */ describeField(19, 'problems', 'problems', 'problems', 'message', {
-      oneof: '_problems',
-      messageType: () => ProblemList,
-    }),
+    /* @__PURE__ */ describeField(1, 'condition', 'string'),
+    /* @__PURE__ */ describeField(2, 'summary', 'string'),
+    /* @__PURE__ */ describeField(3, 'advice', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'served_by', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'time_ms', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'confirmed', 'bool'),
+    /* @__PURE__ */ describeField(7, 'age_ms', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'status', 'message', { messageType: () => ClusterStatusResponse }),
+    /* @__PURE__ */ describeField(9, 'standbys', 'message', { repeated: true, messageType: () => StandbyEntry }),
+    /* @__PURE__ */ describeField(10, 'reports', 'message', { repeated: true, messageType: () => MemberReport }),
+    /* @__PURE__ */ describeField(11, 'policy', 'message', { repeated: true, messageType: () => PolicySetting }),
+    /* @__PURE__ */ describeField(12, 'next', 'message', { repeated: true, messageType: () => TimelineStep }),
+    /* @__PURE__ */ describeField(13, 'alarms', 'message', { repeated: true, messageType: () => ClusterAlarm }),
+    /* @__PURE__ */ describeField(14, 'cluster_version', 'uint64'),
+    /* @__PURE__ */ describeField(15, 'auth_revision', 'uint64'),
+    /* @__PURE__ */ describeField(16, 'notes', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(17, 'migration', 'message', { messageType: () => MigrationStatus }),
+    /* @__PURE__ */ describeField(18, 'backup', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(19, 'problems', 'message', { oneof: '_problems', messageType: () => ProblemList }),
   ],
   create(init?: Partial<ClusterState>): ClusterState {
     return {
@@ -7369,37 +7209,29 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
 export const MemberReport: MessageType<MemberReport> = {
   typeName: 'understudy.v1.MemberReport',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'version', 'version', 'version', 'string'),
-    /* @__PURE__ */ describeField(3, 'started_ms', 'startedMs', 'startedMs', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'role_since_ms', 'roleSinceMs', 'roleSinceMs', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'used_bytes', 'usedBytes', 'usedBytes', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'free_bytes', 'freeBytes', 'freeBytes', 'uint64', { oneof: '_free_bytes' }),
-    /* @__PURE__ */ describeField(9, 'keys', 'keys', 'keys', 'uint64'),
-    /* @__PURE__ */ describeField(10, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
-    /* @__PURE__ */ describeField(11, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
-    /* @__PURE__ */ describeField(12, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
-    /* @__PURE__ */ describeField(13, 'log_end', 'logEnd', 'logEnd', 'message', {
-      oneof: '_log_end',
-      messageType: () => LogEnd,
-    }),
-    /* @__PURE__ */ describeField(14, 'problems', 'problems', 'problems', 'message', {
-      oneof: '_problems',
-      messageType: () => ProblemList,
-    }),
-    /* @__PURE__ */ describeField(20, 'integrity', 'integrity', 'integrity', 'message', {
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'version', 'string'),
+    /* @__PURE__ */ describeField(3, 'started_ms', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'role_since_ms', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'disk_bytes', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'used_bytes', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'quota_bytes', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'free_bytes', 'uint64', { oneof: '_free_bytes' }),
+    /* @__PURE__ */ describeField(9, 'keys', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'last_index', 'uint64'),
+    /* @__PURE__ */ describeField(11, 'applied_index', 'uint64'),
+    /* @__PURE__ */ describeField(12, 'age_ms', 'uint64'),
+    /* @__PURE__ */ describeField(13, 'log_end', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
+    /* @__PURE__ */ describeField(14, 'problems', 'message', { oneof: '_problems', messageType: () => ProblemList }),
+    /* @__PURE__ */ describeField(20, 'integrity', 'message', {
       oneof: '_integrity',
       messageType: () => IntegrityReport,
     }),
-    /* @__PURE__ */ describeField(21, 'performance', 'performance', 'performance', 'message', {
+    /* @__PURE__ */ describeField(21, 'performance', 'message', {
       oneof: '_performance',
       messageType: () => MemberPerformance,
     }),
-    /* @__PURE__ */ describeField(22, 'memory_percent', 'memoryPercent', 'memoryPercent', 'uint64', {
-      oneof: '_memory_percent',
-    }),
+    /* @__PURE__ */ describeField(22, 'memory_percent', 'uint64', { oneof: '_memory_percent' }),
   ],
   create(init?: Partial<MemberReport>): MemberReport {
     return {
@@ -7508,10 +7340,10 @@ export function readClusterAlarm(r: WireReader, end: number): ClusterAlarm {
 export const ClusterAlarm: MessageType<ClusterAlarm> = {
   typeName: 'understudy.v1.ClusterAlarm',
   fields: [
-    /* @__PURE__ */ describeField(1, 'kind', 'kind', 'kind', 'string'),
-    /* @__PURE__ */ describeField(2, 'member_ID', 'memberID', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(4, 'advice', 'advice', 'advice', 'string'),
+    /* @__PURE__ */ describeField(1, 'kind', 'string'),
+    /* @__PURE__ */ describeField(2, 'member_ID', 'uint64', { localName: 'memberId' }),
+    /* @__PURE__ */ describeField(3, 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'advice', 'string'),
   ],
   create(init?: Partial<ClusterAlarm>): ClusterAlarm {
     return {
@@ -7674,16 +7506,16 @@ export function readClusterEvent(r: WireReader, end: number): ClusterEvent {
 export const ClusterEvent: MessageType<ClusterEvent> = {
   typeName: 'understudy.v1.ClusterEvent',
   fields: [
-    /* @__PURE__ */ describeField(1, 'sequence', 'sequence', 'sequence', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'term', 'term', 'term', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'kind', 'kind', 'kind', 'string'),
-    /* @__PURE__ */ describeField(5, 'type', 'type', 'type', 'string'),
-    /* @__PURE__ */ describeField(6, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(7, 'outcome', 'outcome', 'outcome', 'string'),
-    /* @__PURE__ */ describeField(8, 'detail', 'detail', 'detail', 'string'),
-    /* @__PURE__ */ describeField(9, 'user', 'user', 'user', 'string'),
-    /* @__PURE__ */ describeField(10, 'member', 'member', 'member', 'string'),
+    /* @__PURE__ */ describeField(1, 'sequence', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'time_ms', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'term', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'kind', 'string'),
+    /* @__PURE__ */ describeField(5, 'type', 'string'),
+    /* @__PURE__ */ describeField(6, 'text', 'string'),
+    /* @__PURE__ */ describeField(7, 'outcome', 'string'),
+    /* @__PURE__ */ describeField(8, 'detail', 'string'),
+    /* @__PURE__ */ describeField(9, 'user', 'string'),
+    /* @__PURE__ */ describeField(10, 'member', 'string'),
   ],
   create(init?: Partial<ClusterEvent>): ClusterEvent {
     return {
@@ -7766,11 +7598,8 @@ export function readMemberSeries(r: WireReader, end: number): MemberSeries {
 export const MemberSeries: MessageType<MemberSeries> = {
   typeName: 'understudy.v1.MemberSeries',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'samples', 'samples', 'samples', 'message', {
-      repeated: true,
-      messageType: () => MemberSample,
-    }),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'samples', 'message', { repeated: true, messageType: () => MemberSample }),
   ],
   create(init?: Partial<MemberSeries>): MemberSeries {
     return { id: init?.id ?? 0, samples: init?.samples ?? [] };
@@ -7894,13 +7723,13 @@ export function readMemberSample(r: WireReader, end: number): MemberSample {
 export const MemberSample: MessageType<MemberSample> = {
   typeName: 'understudy.v1.MemberSample',
   fields: [
-    /* @__PURE__ */ describeField(1, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'writes', 'writes', 'writes', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'reads', 'reads', 'reads', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'write_us', 'writeUs', 'writeUs', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'read_us', 'readUs', 'readUs', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'lag', 'lag', 'lag', 'uint64'),
+    /* @__PURE__ */ describeField(1, 'time_ms', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'span_ms', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'writes', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'reads', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'write_us', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'read_us', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'lag', 'uint64'),
   ],
   create(init?: Partial<MemberSample>): MemberSample {
     return {
@@ -7979,10 +7808,8 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 export const ReportRequest: MessageType<ReportRequest> = {
   typeName: 'understudy.v1.ReportRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'samples_after_ms', 'samplesAfterMs', 'samplesAfterMs', 'uint64', {
-      oneof: '_samples_after_ms',
-    }),
-    /* @__PURE__ */ describeField(2, 'with_state', 'withState', 'withState', 'bool'),
+    /* @__PURE__ */ describeField(1, 'samples_after_ms', 'uint64', { oneof: '_samples_after_ms' }),
+    /* @__PURE__ */ describeField(2, 'with_state', 'bool'),
   ],
   create(init?: Partial<ReportRequest>): ReportRequest {
     return { samplesAfterMs: init?.samplesAfterMs, withState: init?.withState ?? false };
@@ -8064,12 +7891,9 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
 export const ReportResponse: MessageType<ReportResponse> = {
   typeName: 'understudy.v1.ReportResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'report', 'report', 'report', 'message', { messageType: () => MemberReport }),
-    /* @__PURE__ */ describeField(2, 'samples', 'samples', 'samples', 'message', {
-      repeated: true,
-      messageType: () => MemberSample,
-    }),
-    /* @__PURE__ */ describeField(3, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
+    /* @__PURE__ */ describeField(1, 'report', 'message', { messageType: () => MemberReport }),
+    /* @__PURE__ */ describeField(2, 'samples', 'message', { repeated: true, messageType: () => MemberSample }),
+    /* @__PURE__ */ describeField(3, 'state', 'message', { messageType: () => ClusterState }),
   ],
   create(init?: Partial<ReportResponse>): ReportResponse {
     return { report: init?.report, samples: init?.samples ?? [], state: init?.state };
@@ -8174,14 +7998,11 @@ export function readWhatIfRequest(r: WireReader, end: number): WhatIfRequest {
 export const WhatIfRequest: MessageType<WhatIfRequest> = {
   typeName: 'understudy.v1.WhatIfRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'fail', 'fail', 'fail', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(2, 'fail_zones', 'failZones', 'failZones', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(3, 'policy', 'policy', 'policy', 'message', {
-      repeated: true,
-      messageType: () => PolicyField,
-    }),
-    /* @__PURE__ */ describeField(4, 'command', 'command', 'command', 'message', { messageType: () => WhatIfCommand }),
-    /* @__PURE__ */ describeField(5, 'ignore_paused', 'ignorePaused', 'ignorePaused', 'bool'),
+    /* @__PURE__ */ describeField(1, 'fail', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'fail_zones', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(3, 'policy', 'message', { repeated: true, messageType: () => PolicyField }),
+    /* @__PURE__ */ describeField(4, 'command', 'message', { messageType: () => WhatIfCommand }),
+    /* @__PURE__ */ describeField(5, 'ignore_paused', 'bool'),
   ],
   create(init?: Partial<WhatIfRequest>): WhatIfRequest {
     return {
@@ -8325,14 +8146,14 @@ export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
 export const WhatIfCommand: MessageType<WhatIfCommand> = {
   typeName: 'understudy.v1.WhatIfCommand',
   fields: [
-    /* @__PURE__ */ describeField(1, 'type', 'type', 'type', 'string'),
-    /* @__PURE__ */ describeField(2, 'machine', 'machine', 'machine', 'string'),
-    /* @__PURE__ */ describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'role', 'role', 'role', 'string'),
-    /* @__PURE__ */ describeField(5, 'promote', 'promote', 'promote', 'string'),
-    /* @__PURE__ */ describeField(6, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(7, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'name', 'name', 'name', 'string', { oneof: '_name' }),
+    /* @__PURE__ */ describeField(1, 'type', 'string'),
+    /* @__PURE__ */ describeField(2, 'machine', 'string'),
+    /* @__PURE__ */ describeField(3, 'peerURLs', 'string', { localName: 'peerUrls', repeated: true }),
+    /* @__PURE__ */ describeField(4, 'role', 'string'),
+    /* @__PURE__ */ describeField(5, 'promote', 'string'),
+    /* @__PURE__ */ describeField(6, 'zone', 'string'),
+    /* @__PURE__ */ describeField(7, 'wait_ms', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'name', 'string', { oneof: '_name' }),
   ],
   create(init?: Partial<WhatIfCommand>): WhatIfCommand {
     return {
@@ -8491,24 +8312,15 @@ export function readWhatIfResponse(r: WireReader, end: number): WhatIfResponse {
 export const WhatIfResponse: MessageType<WhatIfResponse> = {
   typeName: 'understudy.v1.WhatIfResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'summary', 'summary', 'summary', 'string'),
-    /* @__PURE__ */ describeField(3, 'refusal', 'refusal', 'refusal', 'string'),
-    /* @__PURE__ */ describeField(4, 'steps', 'steps', 'steps', 'message', {
-      repeated: true,
-      messageType: () => TimelineStep,
-    }),
-    /* @__PURE__ */ describeField(5, 'holds', 'holds', 'holds', 'message', {
-      repeated: true,
-      messageType: () => PlanHold,
-    }),
-    /* @__PURE__ */ describeField(6, 'lowest_tolerance', 'lowestTolerance', 'lowestTolerance', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'loses_quorum', 'losesQuorum', 'losesQuorum', 'bool'),
-    /* @__PURE__ */ describeField(8, 'assumptions', 'assumptions', 'assumptions', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(9, 'outcome', 'outcome', 'outcome', 'message', {
-      oneof: '_outcome',
-      messageType: () => WhatIfOutcome,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'summary', 'string'),
+    /* @__PURE__ */ describeField(3, 'refusal', 'string'),
+    /* @__PURE__ */ describeField(4, 'steps', 'message', { repeated: true, messageType: () => TimelineStep }),
+    /* @__PURE__ */ describeField(5, 'holds', 'message', { repeated: true, messageType: () => PlanHold }),
+    /* @__PURE__ */ describeField(6, 'lowest_tolerance', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'loses_quorum', 'bool'),
+    /* @__PURE__ */ describeField(8, 'assumptions', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'outcome', 'message', { oneof: '_outcome', messageType: () => WhatIfOutcome }),
   ],
   create(init?: Partial<WhatIfResponse>): WhatIfResponse {
     return {
@@ -8613,13 +8425,10 @@ export function readWhatIfOutcome(r: WireReader, end: number): WhatIfOutcome {
 export const WhatIfOutcome: MessageType<WhatIfOutcome> = {
   typeName: 'understudy.v1.WhatIfOutcome',
   fields: [
-    /* @__PURE__ */ describeField(1, 'voters', 'voters', 'voters', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(2, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(3, 'notes', 'notes', 'notes', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'warnings', 'warnings', 'warnings', 'message', {
-      repeated: true,
-      messageType: () => ClusterProblem,
-    }),
+    /* @__PURE__ */ describeField(1, 'voters', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'text', 'string'),
+    /* @__PURE__ */ describeField(3, 'notes', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'warnings', 'message', { repeated: true, messageType: () => ClusterProblem }),
   ],
   create(init?: Partial<WhatIfOutcome>): WhatIfOutcome {
     return {
@@ -8760,19 +8569,14 @@ export function readTimelineStep(r: WireReader, end: number): TimelineStep {
 export const TimelineStep: MessageType<TimelineStep> = {
   typeName: 'understudy.v1.TimelineStep',
   fields: [
-    /* @__PURE__ */ describeField(1, 'after_ms', 'afterMs', 'afterMs', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'type', 'type', 'type', 'string'),
-    /* @__PURE__ */ describeField(3, 'text', 'text', 'text', 'string'),
-    /* @__PURE__ */ describeField(4, 'failure_tolerance', 'failureTolerance', 'failureTolerance', 'uint64'),
-    /* @__PURE__ */ describeField(5, 'voters', 'voters', 'voters', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'answering_voters', 'answeringVoters', 'answeringVoters', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'machines', 'machines', 'machines', 'message', {
-      repeated: true,
-      messageType: () => TimelineMachine,
-    }),
-    /* @__PURE__ */ describeField(8, 'is_time_unknown', 'isTimeUnknown', 'isTimeUnknown', 'bool', {
-      oneof: '_is_time_unknown',
-    }),
+    /* @__PURE__ */ describeField(1, 'after_ms', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'type', 'string'),
+    /* @__PURE__ */ describeField(3, 'text', 'string'),
+    /* @__PURE__ */ describeField(4, 'failure_tolerance', 'uint64'),
+    /* @__PURE__ */ describeField(5, 'voters', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'answering_voters', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'machines', 'message', { repeated: true, messageType: () => TimelineMachine }),
+    /* @__PURE__ */ describeField(8, 'is_time_unknown', 'bool', { oneof: '_is_time_unknown' }),
   ],
   create(init?: Partial<TimelineStep>): TimelineStep {
     return {
@@ -8882,11 +8686,11 @@ export function readTimelineMachine(r: WireReader, end: number): TimelineMachine
 export const TimelineMachine: MessageType<TimelineMachine> = {
   typeName: 'understudy.v1.TimelineMachine',
   fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'string'),
-    /* @__PURE__ */ describeField(2, 'name', 'name', 'name', 'string'),
-    /* @__PURE__ */ describeField(3, 'role', 'role', 'role', 'string'),
-    /* @__PURE__ */ describeField(4, 'zone', 'zone', 'zone', 'string'),
-    /* @__PURE__ */ describeField(5, 'up', 'up', 'up', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'string'),
+    /* @__PURE__ */ describeField(2, 'name', 'string'),
+    /* @__PURE__ */ describeField(3, 'role', 'string'),
+    /* @__PURE__ */ describeField(4, 'zone', 'string'),
+    /* @__PURE__ */ describeField(5, 'up', 'bool'),
   ],
   create(init?: Partial<TimelineMachine>): TimelineMachine {
     return {
@@ -9046,15 +8850,12 @@ export function readWhoAmIResponse(r: WireReader, end: number): WhoAmIResponse {
 export const WhoAmIResponse: MessageType<WhoAmIResponse> = {
   typeName: 'understudy.v1.WhoAmIResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
-    /* @__PURE__ */ describeField(3, 'user', 'user', 'user', 'string'),
-    /* @__PURE__ */ describeField(4, 'roles', 'roles', 'roles', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(5, 'admin', 'admin', 'admin', 'bool'),
-    /* @__PURE__ */ describeField(6, 'permissions', 'permissions', 'permissions', 'message', {
-      repeated: true,
-      messageType: () => Permission,
-    }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'auth_enabled', 'bool'),
+    /* @__PURE__ */ describeField(3, 'user', 'string'),
+    /* @__PURE__ */ describeField(4, 'roles', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'admin', 'bool'),
+    /* @__PURE__ */ describeField(6, 'permissions', 'message', { repeated: true, messageType: () => Permission }),
   ],
   create(init?: Partial<WhoAmIResponse>): WhoAmIResponse {
     return {
@@ -9207,11 +9008,11 @@ export function readMigrationStatusResponse(r: WireReader, end: number): Migrati
 export const MigrationStatusResponse: MessageType<MigrationStatusResponse> = {
   typeName: 'understudy.v1.MigrationStatusResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'status', 'status', 'status', 'message', { messageType: () => MigrationStatus }),
-    /* @__PURE__ */ describeField(3, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'int64'),
-    /* @__PURE__ */ describeField(4, 'closed', 'closed', 'closed', 'bool', { oneof: '_closed' }),
-    /* @__PURE__ */ describeField(5, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'status', 'message', { messageType: () => MigrationStatus }),
+    /* @__PURE__ */ describeField(3, 'max_request_bytes', 'int64'),
+    /* @__PURE__ */ describeField(4, 'closed', 'bool', { oneof: '_closed' }),
+    /* @__PURE__ */ describeField(5, 'pinned_users', 'message', {
       oneof: '_pinned_users',
       messageType: () => MigratedUsers,
     }),
@@ -9425,21 +9226,19 @@ export function readMigrationStatus(r: WireReader, end: number): MigrationStatus
 export const MigrationStatus: MessageType<MigrationStatus> = {
   typeName: 'understudy.v1.MigrationStatus',
   fields: [
-    /* @__PURE__ */ describeField(1, 'phase', 'phase', 'phase', 'string'),
-    /* @__PURE__ */ describeField(2, 'summary', 'summary', 'summary', 'string'),
-    /* @__PURE__ */ describeField(3, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
-    /* @__PURE__ */ describeField(4, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', {
-      repeated: true,
-    }),
-    /* @__PURE__ */ describeField(5, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(6, 'next_sub', 'nextSub', 'nextSub', 'uint32'),
-    /* @__PURE__ */ describeField(7, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
-    /* @__PURE__ */ describeField(8, 'driver', 'driver', 'driver', 'string'),
-    /* @__PURE__ */ describeField(9, 'intent', 'intent', 'intent', 'string'),
-    /* @__PURE__ */ describeField(10, 'silent_ms', 'silentMs', 'silentMs', 'int64'),
-    /* @__PURE__ */ describeField(11, 'session', 'session', 'session', 'string'),
-    /* @__PURE__ */ describeField(12, 'sequence', 'sequence', 'sequence', 'int64'),
-    /* @__PURE__ */ describeField(13, 'proof', 'proof', 'proof', 'message', { messageType: () => MigrationProof }),
+    /* @__PURE__ */ describeField(1, 'phase', 'string'),
+    /* @__PURE__ */ describeField(2, 'summary', 'string'),
+    /* @__PURE__ */ describeField(3, 'source_cluster_id', 'string'),
+    /* @__PURE__ */ describeField(4, 'source_endpoints', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'revision', 'int64'),
+    /* @__PURE__ */ describeField(6, 'next_sub', 'uint32'),
+    /* @__PURE__ */ describeField(7, 'source_revision', 'int64'),
+    /* @__PURE__ */ describeField(8, 'driver', 'string'),
+    /* @__PURE__ */ describeField(9, 'intent', 'string'),
+    /* @__PURE__ */ describeField(10, 'silent_ms', 'int64'),
+    /* @__PURE__ */ describeField(11, 'session', 'string'),
+    /* @__PURE__ */ describeField(12, 'sequence', 'int64'),
+    /* @__PURE__ */ describeField(13, 'proof', 'message', { messageType: () => MigrationProof }),
   ],
   create(init?: Partial<MigrationStatus>): MigrationStatus {
     return {
@@ -9654,29 +9453,17 @@ export function readMigrationStepRequest(r: WireReader, end: number): MigrationS
 export const MigrationStepRequest: MessageType<MigrationStepRequest> = {
   typeName: 'understudy.v1.MigrationStepRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'session', 'session', 'session', 'string'),
-    /* @__PURE__ */ describeField(2, 'sequence', 'sequence', 'sequence', 'int64'),
-    /* @__PURE__ */ describeField(3, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'at_ms', 'atMs', 'atMs', 'int64'),
-    /* @__PURE__ */ describeField(5, 'claim', 'claim', 'claim', 'message', {
-      oneof: 'step',
-      messageType: () => MigrationClaim,
-    }),
-    /* @__PURE__ */ describeField(6, 'history', 'history', 'history', 'message', {
-      oneof: 'step',
-      messageType: () => MigratedHistory,
-    }),
-    /* @__PURE__ */ describeField(7, 'leases', 'leases', 'leases', 'message', {
-      oneof: 'step',
-      messageType: () => MigratedLeases,
-    }),
-    /* @__PURE__ */ describeField(8, 'proof', 'proof', 'proof', 'message', {
-      oneof: 'step',
-      messageType: () => MigrationProof,
-    }),
-    /* @__PURE__ */ describeField(9, 'phase', 'phase', 'phase', 'string', { oneof: 'step' }),
-    /* @__PURE__ */ describeField(10, 'release', 'release', 'release', 'bool', { oneof: 'step' }),
-    /* @__PURE__ */ describeField(11, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
+    /* @__PURE__ */ describeField(1, 'session', 'string'),
+    /* @__PURE__ */ describeField(2, 'sequence', 'int64'),
+    /* @__PURE__ */ describeField(3, 'source_revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'at_ms', 'int64'),
+    /* @__PURE__ */ describeField(5, 'claim', 'message', { oneof: 'step', messageType: () => MigrationClaim }),
+    /* @__PURE__ */ describeField(6, 'history', 'message', { oneof: 'step', messageType: () => MigratedHistory }),
+    /* @__PURE__ */ describeField(7, 'leases', 'message', { oneof: 'step', messageType: () => MigratedLeases }),
+    /* @__PURE__ */ describeField(8, 'proof', 'message', { oneof: 'step', messageType: () => MigrationProof }),
+    /* @__PURE__ */ describeField(9, 'phase', 'string', { oneof: 'step' }),
+    /* @__PURE__ */ describeField(10, 'release', 'bool', { oneof: 'step' }),
+    /* @__PURE__ */ describeField(11, 'pinned_users', 'message', {
       oneof: '_pinned_users',
       messageType: () => MigratedUsers,
     }),
@@ -9793,13 +9580,11 @@ export function readMigrationClaim(r: WireReader, end: number): MigrationClaim {
 export const MigrationClaim: MessageType<MigrationClaim> = {
   typeName: 'understudy.v1.MigrationClaim',
   fields: [
-    /* @__PURE__ */ describeField(1, 'intent', 'intent', 'intent', 'string'),
-    /* @__PURE__ */ describeField(2, 'previous_session', 'previousSession', 'previousSession', 'string'),
-    /* @__PURE__ */ describeField(3, 'driver', 'driver', 'driver', 'string'),
-    /* @__PURE__ */ describeField(4, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
-    /* @__PURE__ */ describeField(5, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', {
-      repeated: true,
-    }),
+    /* @__PURE__ */ describeField(1, 'intent', 'string'),
+    /* @__PURE__ */ describeField(2, 'previous_session', 'string'),
+    /* @__PURE__ */ describeField(3, 'driver', 'string'),
+    /* @__PURE__ */ describeField(4, 'source_cluster_id', 'string'),
+    /* @__PURE__ */ describeField(5, 'source_endpoints', 'string', { repeated: true }),
   ],
   create(init?: Partial<MigrationClaim>): MigrationClaim {
     return {
@@ -9899,13 +9684,10 @@ export function readMigratedHistory(r: WireReader, end: number): MigratedHistory
 export const MigratedHistory: MessageType<MigratedHistory> = {
   typeName: 'understudy.v1.MigratedHistory',
   fields: [
-    /* @__PURE__ */ describeField(1, 'changes', 'changes', 'changes', 'message', {
-      repeated: true,
-      messageType: () => MigratedChange,
-    }),
-    /* @__PURE__ */ describeField(2, 'whole_revision', 'wholeRevision', 'wholeRevision', 'int64'),
-    /* @__PURE__ */ describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'bump_revision', 'bumpRevision', 'bumpRevision', 'int64'),
+    /* @__PURE__ */ describeField(1, 'changes', 'message', { repeated: true, messageType: () => MigratedChange }),
+    /* @__PURE__ */ describeField(2, 'whole_revision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'compact_revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'bump_revision', 'int64'),
   ],
   create(init?: Partial<MigratedHistory>): MigratedHistory {
     return {
@@ -10040,14 +9822,14 @@ export function readMigratedChange(r: WireReader, end: number): MigratedChange {
 export const MigratedChange: MessageType<MigratedChange> = {
   typeName: 'understudy.v1.MigratedChange',
   fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'create_revision', 'createRevision', 'createRevision', 'int64'),
-    /* @__PURE__ */ describeField(3, 'mod_revision', 'modRevision', 'modRevision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'version', 'version', 'version', 'int64'),
-    /* @__PURE__ */ describeField(5, 'value', 'value', 'value', 'bytes'),
-    /* @__PURE__ */ describeField(6, 'lease', 'lease', 'lease', 'exact64'),
-    /* @__PURE__ */ describeField(7, 'sub', 'sub', 'sub', 'uint32'),
-    /* @__PURE__ */ describeField(8, 'deleted', 'deleted', 'deleted', 'bool'),
+    /* @__PURE__ */ describeField(1, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'create_revision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'mod_revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'version', 'int64'),
+    /* @__PURE__ */ describeField(5, 'value', 'bytes'),
+    /* @__PURE__ */ describeField(6, 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(7, 'sub', 'uint32'),
+    /* @__PURE__ */ describeField(8, 'deleted', 'bool'),
   ],
   create(init?: Partial<MigratedChange>): MigratedChange {
     return {
@@ -10117,10 +9899,7 @@ export function readMigratedLeases(r: WireReader, end: number): MigratedLeases {
 export const MigratedLeases: MessageType<MigratedLeases> = {
   typeName: 'understudy.v1.MigratedLeases',
   fields: [
-    /* @__PURE__ */ describeField(1, 'leases', 'leases', 'leases', 'message', {
-      repeated: true,
-      messageType: () => LeaseGrantRequest,
-    }),
+    /* @__PURE__ */ describeField(1, 'leases', 'message', { repeated: true, messageType: () => LeaseGrantRequest }),
   ],
   create(init?: Partial<MigratedLeases>): MigratedLeases {
     return { leases: init?.leases ?? [] };
@@ -10267,23 +10046,15 @@ export function readMigrationProof(r: WireReader, end: number): MigrationProof {
 export const MigrationProof: MessageType<MigrationProof> = {
   typeName: 'understudy.v1.MigrationProof',
   fields: [
-    /* @__PURE__ */ describeField(1, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(2, 'hash', 'hash', 'hash', 'uint32'),
-    /* @__PURE__ */ describeField(3, 'members', 'members', 'members', 'message', {
-      repeated: true,
-      messageType: () => Member,
-    }),
-    /* @__PURE__ */ describeField(4, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
-    /* @__PURE__ */ describeField(5, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
-    /* @__PURE__ */ describeField(7, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
-    /* @__PURE__ */ describeField(8, 'uses_pinned_users', 'usesPinnedUsers', 'usesPinnedUsers', 'bool', {
-      oneof: '_uses_pinned_users',
-    }),
-    /* @__PURE__ */ describeField(9, 'reach', 'reach', 'reach', 'message', {
-      oneof: '_reach',
-      messageType: () => MigrationReach,
-    }),
+    /* @__PURE__ */ describeField(1, 'revision', 'int64'),
+    /* @__PURE__ */ describeField(2, 'hash', 'uint32'),
+    /* @__PURE__ */ describeField(3, 'members', 'message', { repeated: true, messageType: () => Member }),
+    /* @__PURE__ */ describeField(4, 'auth_enabled', 'bool'),
+    /* @__PURE__ */ describeField(5, 'auth_revision', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'users', 'message', { repeated: true, messageType: () => User }),
+    /* @__PURE__ */ describeField(7, 'roles', 'message', { repeated: true, messageType: () => Role }),
+    /* @__PURE__ */ describeField(8, 'uses_pinned_users', 'bool', { oneof: '_uses_pinned_users' }),
+    /* @__PURE__ */ describeField(9, 'reach', 'message', { oneof: '_reach', messageType: () => MigrationReach }),
   ],
   create(init?: Partial<MigrationProof>): MigrationProof {
     return {
@@ -10384,10 +10155,10 @@ export function readMigratedUsers(r: WireReader, end: number): MigratedUsers {
 export const MigratedUsers: MessageType<MigratedUsers> = {
   typeName: 'understudy.v1.MigratedUsers',
   fields: [
-    /* @__PURE__ */ describeField(1, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
-    /* @__PURE__ */ describeField(2, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
-    /* @__PURE__ */ describeField(4, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
+    /* @__PURE__ */ describeField(1, 'auth_enabled', 'bool'),
+    /* @__PURE__ */ describeField(2, 'auth_revision', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'users', 'message', { repeated: true, messageType: () => User }),
+    /* @__PURE__ */ describeField(4, 'roles', 'message', { repeated: true, messageType: () => Role }),
   ],
   create(init?: Partial<MigratedUsers>): MigratedUsers {
     return {
@@ -10462,8 +10233,8 @@ export function readMigrationReach(r: WireReader, end: number): MigrationReach {
 export const MigrationReach: MessageType<MigrationReach> = {
   typeName: 'understudy.v1.MigrationReach',
   fields: [
-    /* @__PURE__ */ describeField(1, 'machine', 'machine', 'machine', 'string'),
-    /* @__PURE__ */ describeField(2, 'urls', 'urls', 'urls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'machine', 'string'),
+    /* @__PURE__ */ describeField(2, 'urls', 'string', { repeated: true }),
   ],
   create(init?: Partial<MigrationReach>): MigrationReach {
     return { machine: init?.machine ?? '', urls: init?.urls ?? [] };
@@ -10522,7 +10293,7 @@ export function readMigrationKeysRequest(r: WireReader, end: number): MigrationK
 
 export const MigrationKeysRequest: MessageType<MigrationKeysRequest> = {
   typeName: 'understudy.v1.MigrationKeysRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'from', 'from', 'from', 'bytes')],
+  fields: [/* @__PURE__ */ describeField(1, 'from', 'bytes')],
   create(init?: Partial<MigrationKeysRequest>): MigrationKeysRequest {
     return { from: init?.from ?? EMPTY_BYTES };
   },
@@ -10748,21 +10519,21 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
 export const BackupStatus: MessageType<BackupStatus> = {
   typeName: 'understudy.v1.BackupStatus',
   fields: [
-    /* @__PURE__ */ describeField(1, 'enabled', 'enabled', 'enabled', 'bool'),
-    /* @__PURE__ */ describeField(2, 'url', 'url', 'url', 'string'),
-    /* @__PURE__ */ describeField(3, 'member_id', 'memberId', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'member_name', 'memberName', 'memberName', 'string'),
-    /* @__PURE__ */ describeField(5, 'timeline', 'timeline', 'timeline', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(7, 'last_good_ms', 'lastGoodMs', 'lastGoodMs', 'int64'),
-    /* @__PURE__ */ describeField(8, 'age_ms', 'ageMs', 'ageMs', 'int64'),
-    /* @__PURE__ */ describeField(9, 'last_full_ms', 'lastFullMs', 'lastFullMs', 'int64'),
-    /* @__PURE__ */ describeField(10, 'interval_ms', 'intervalMs', 'intervalMs', 'int64'),
-    /* @__PURE__ */ describeField(11, 'full_running', 'fullRunning', 'fullRunning', 'bool'),
-    /* @__PURE__ */ describeField(12, 'error', 'error', 'error', 'string'),
-    /* @__PURE__ */ describeField(13, 'index', 'index', 'index', 'uint64'),
-    /* @__PURE__ */ describeField(14, 'problem', 'problem', 'problem', 'string', { oneof: '_problem' }),
-    /* @__PURE__ */ describeField(15, 'waiting', 'waiting', 'waiting', 'string', { oneof: '_waiting' }),
+    /* @__PURE__ */ describeField(1, 'enabled', 'bool'),
+    /* @__PURE__ */ describeField(2, 'url', 'string'),
+    /* @__PURE__ */ describeField(3, 'member_id', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'member_name', 'string'),
+    /* @__PURE__ */ describeField(5, 'timeline', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'revision', 'int64'),
+    /* @__PURE__ */ describeField(7, 'last_good_ms', 'int64'),
+    /* @__PURE__ */ describeField(8, 'age_ms', 'int64'),
+    /* @__PURE__ */ describeField(9, 'last_full_ms', 'int64'),
+    /* @__PURE__ */ describeField(10, 'interval_ms', 'int64'),
+    /* @__PURE__ */ describeField(11, 'full_running', 'bool'),
+    /* @__PURE__ */ describeField(12, 'error', 'string'),
+    /* @__PURE__ */ describeField(13, 'index', 'uint64'),
+    /* @__PURE__ */ describeField(14, 'problem', 'string', { oneof: '_problem' }),
+    /* @__PURE__ */ describeField(15, 'waiting', 'string', { oneof: '_waiting' }),
   ],
   create(init?: Partial<BackupStatus>): BackupStatus {
     return {
@@ -10889,8 +10660,8 @@ export function readBackupStatusResponse(r: WireReader, end: number): BackupStat
 export const BackupStatusResponse: MessageType<BackupStatusResponse> = {
   typeName: 'understudy.v1.BackupStatusResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'status', 'message', { messageType: () => BackupStatus }),
   ],
   create(init?: Partial<BackupStatusResponse>): BackupStatusResponse {
     return { header: init?.header, status: init?.status };
@@ -10949,7 +10720,7 @@ export function readBackupNowRequest(r: WireReader, end: number): BackupNowReque
 
 export const BackupNowRequest: MessageType<BackupNowRequest> = {
   typeName: 'understudy.v1.BackupNowRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'changes_only', 'changesOnly', 'changesOnly', 'bool')],
+  fields: [/* @__PURE__ */ describeField(1, 'changes_only', 'bool')],
   create(init?: Partial<BackupNowRequest>): BackupNowRequest {
     return { changesOnly: init?.changesOnly ?? false };
   },
@@ -11042,10 +10813,10 @@ export function readBackupNowResponse(r: WireReader, end: number): BackupNowResp
 export const BackupNowResponse: MessageType<BackupNowResponse> = {
   typeName: 'understudy.v1.BackupNowResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
-    /* @__PURE__ */ describeField(3, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(4, 'bytes', 'bytes', 'bytes', 'int64'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(3, 'revision', 'int64'),
+    /* @__PURE__ */ describeField(4, 'bytes', 'int64'),
   ],
   create(init?: Partial<BackupNowResponse>): BackupNowResponse {
     return { header: init?.header, status: init?.status, revision: init?.revision ?? 0, bytes: init?.bytes ?? 0 };
@@ -11156,8 +10927,8 @@ export function readBackupResetResponse(r: WireReader, end: number): BackupReset
 export const BackupResetResponse: MessageType<BackupResetResponse> = {
   typeName: 'understudy.v1.BackupResetResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'url', 'url', 'url', 'string'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'url', 'string'),
   ],
   create(init?: Partial<BackupResetResponse>): BackupResetResponse {
     return { header: init?.header, url: init?.url ?? '' };
@@ -11315,16 +11086,16 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
 export const BackupReportRequest: MessageType<BackupReportRequest> = {
   typeName: 'understudy.v1.BackupReportRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'member_id', 'memberId', 'memberId', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'making', 'making', 'making', 'bool'),
-    /* @__PURE__ */ describeField(4, 'failures', 'failures', 'failures', 'uint32'),
-    /* @__PURE__ */ describeField(5, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
-    /* @__PURE__ */ describeField(6, 'has_changes', 'hasChanges', 'hasChanges', 'bool'),
-    /* @__PURE__ */ describeField(7, 'corrupt', 'corrupt', 'corrupt', 'bool', { oneof: '_corrupt' }),
-    /* @__PURE__ */ describeField(8, 'full_error', 'fullError', 'fullError', 'string', { oneof: '_full_error' }),
-    /* @__PURE__ */ describeField(9, 'endpoint', 'endpoint', 'endpoint', 'string', { oneof: '_endpoint' }),
-    /* @__PURE__ */ describeField(10, 'unseen', 'unseen', 'unseen', 'string', { oneof: '_unseen' }),
+    /* @__PURE__ */ describeField(1, 'member_id', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'applied_index', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'making', 'bool'),
+    /* @__PURE__ */ describeField(4, 'failures', 'uint32'),
+    /* @__PURE__ */ describeField(5, 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(6, 'has_changes', 'bool'),
+    /* @__PURE__ */ describeField(7, 'corrupt', 'bool', { oneof: '_corrupt' }),
+    /* @__PURE__ */ describeField(8, 'full_error', 'string', { oneof: '_full_error' }),
+    /* @__PURE__ */ describeField(9, 'endpoint', 'string', { oneof: '_endpoint' }),
+    /* @__PURE__ */ describeField(10, 'unseen', 'string', { oneof: '_unseen' }),
   ],
   create(init?: Partial<BackupReportRequest>): BackupReportRequest {
     return {
@@ -11418,11 +11189,9 @@ export function readBackupReportResponse(r: WireReader, end: number): BackupRepo
 export const BackupReportResponse: MessageType<BackupReportResponse> = {
   typeName: 'understudy.v1.BackupReportResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
-    /* @__PURE__ */ describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64', {
-      oneof: '_applied_index',
-    }),
-    /* @__PURE__ */ describeField(3, 'wants_full', 'wantsFull', 'wantsFull', 'bool', { oneof: '_wants_full' }),
+    /* @__PURE__ */ describeField(1, 'status', 'message', { messageType: () => BackupStatus }),
+    /* @__PURE__ */ describeField(2, 'applied_index', 'uint64', { oneof: '_applied_index' }),
+    /* @__PURE__ */ describeField(3, 'wants_full', 'bool', { oneof: '_wants_full' }),
   ],
   create(init?: Partial<BackupReportResponse>): BackupReportResponse {
     return { status: init?.status, appliedIndex: init?.appliedIndex, wantsFull: init?.wantsFull };
@@ -11538,16 +11307,12 @@ export function readIntegrityReport(r: WireReader, end: number): IntegrityReport
 export const IntegrityReport: MessageType<IntegrityReport> = {
   typeName: 'understudy.v1.IntegrityReport',
   fields: [
-    /* @__PURE__ */ describeField(1, 'corrupt', 'corrupt', 'corrupt', 'bool'),
-    /* @__PURE__ */ describeField(2, 'verified_ms', 'verifiedMs', 'verifiedMs', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'pass_percent', 'passPercent', 'passPercent', 'uint32', {
-      oneof: '_pass_percent',
-    }),
-    /* @__PURE__ */ describeField(4, 'set_aside', 'setAside', 'setAside', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(5, 'position', 'position', 'position', 'message', {
-      messageType: () => StatePosition,
-    }),
-    /* @__PURE__ */ describeField(6, 'hash_ms', 'hashMs', 'hashMs', 'uint32', { oneof: '_hash_ms' }),
+    /* @__PURE__ */ describeField(1, 'corrupt', 'bool'),
+    /* @__PURE__ */ describeField(2, 'verified_ms', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'pass_percent', 'uint32', { oneof: '_pass_percent' }),
+    /* @__PURE__ */ describeField(4, 'set_aside', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'position', 'message', { messageType: () => StatePosition }),
+    /* @__PURE__ */ describeField(6, 'hash_ms', 'uint32', { oneof: '_hash_ms' }),
   ],
   create(init?: Partial<IntegrityReport>): IntegrityReport {
     return {
@@ -11636,9 +11401,9 @@ export function readStatePosition(r: WireReader, end: number): StatePosition {
 export const StatePosition: MessageType<StatePosition> = {
   typeName: 'understudy.v1.StatePosition',
   fields: [
-    /* @__PURE__ */ describeField(1, 'index', 'index', 'index', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'revision', 'revision', 'revision', 'int64'),
-    /* @__PURE__ */ describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
+    /* @__PURE__ */ describeField(1, 'index', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'revision', 'int64'),
+    /* @__PURE__ */ describeField(3, 'compact_revision', 'int64'),
   ],
   create(init?: Partial<StatePosition>): StatePosition {
     return { index: init?.index ?? 0, revision: init?.revision ?? 0, compactRevision: init?.compactRevision ?? 0 };
@@ -11707,10 +11472,7 @@ export function readRescueRequest(r: WireReader, end: number): RescueRequest {
 
 export const RescueRequest: MessageType<RescueRequest> = {
   typeName: 'understudy.v1.RescueRequest',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'user', 'user', 'user', 'string'),
-    /* @__PURE__ */ describeField(2, 'password', 'password', 'password', 'string'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'user', 'string'), /* @__PURE__ */ describeField(2, 'password', 'string')],
   create(init?: Partial<RescueRequest>): RescueRequest {
     return { user: init?.user ?? '', password: init?.password ?? '' };
   },
@@ -11840,10 +11602,10 @@ export function readScrubResponse(r: WireReader, end: number): ScrubResponse {
 export const ScrubResponse: MessageType<ScrubResponse> = {
   typeName: 'understudy.v1.ScrubResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'verified_bytes', 'verifiedBytes', 'verifiedBytes', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'failed_checks', 'failedChecks', 'failedChecks', 'uint64'),
-    /* @__PURE__ */ describeField(3, 'repaired_records', 'repairedRecords', 'repairedRecords', 'uint64'),
-    /* @__PURE__ */ describeField(4, 'corruption', 'corruption', 'corruption', 'string'),
+    /* @__PURE__ */ describeField(1, 'verified_bytes', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'failed_checks', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'repaired_records', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'corruption', 'string'),
   ],
   create(init?: Partial<ScrubResponse>): ScrubResponse {
     return {
@@ -11930,9 +11692,9 @@ export function readStateReadRequest(r: WireReader, end: number): StateReadReque
 export const StateReadRequest: MessageType<StateReadRequest> = {
   typeName: 'understudy.v1.StateReadRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'set_aside', 'setAside', 'setAside', 'string'),
-    /* @__PURE__ */ describeField(2, 'keys', 'keys', 'keys', 'bytes', { repeated: true }),
-    /* @__PURE__ */ describeField(3, 'scan_from', 'scanFrom', 'scanFrom', 'bytes', { oneof: '_scan_from' }),
+    /* @__PURE__ */ describeField(1, 'set_aside', 'string'),
+    /* @__PURE__ */ describeField(2, 'keys', 'bytes', { repeated: true }),
+    /* @__PURE__ */ describeField(3, 'scan_from', 'bytes', { oneof: '_scan_from' }),
   ],
   create(init?: Partial<StateReadRequest>): StateReadRequest {
     return { setAside: init?.setAside ?? '', keys: init?.keys ?? [], scanFrom: init?.scanFrom };
@@ -11990,7 +11752,7 @@ export function readStatePartRequest(r: WireReader, end: number): StatePartReque
 
 export const StatePartRequest: MessageType<StatePartRequest> = {
   typeName: 'understudy.v1.StatePartRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'transfer', 'transfer', 'transfer', 'uint64')],
+  fields: [/* @__PURE__ */ describeField(1, 'transfer', 'uint64')],
   create(init?: Partial<StatePartRequest>): StatePartRequest {
     return { transfer: init?.transfer ?? 0 };
   },
@@ -12058,10 +11820,7 @@ export function readStateRecordsPart(r: WireReader, end: number): StateRecordsPa
 
 export const StateRecordsPart: MessageType<StateRecordsPart> = {
   typeName: 'understudy.v1.StateRecordsPart',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'data', 'data', 'data', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'transfer', 'transfer', 'transfer', 'uint64'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'data', 'bytes'), /* @__PURE__ */ describeField(2, 'transfer', 'uint64')],
   create(init?: Partial<StateRecordsPart>): StateRecordsPart {
     return { data: init?.data ?? EMPTY_BYTES, transfer: init?.transfer ?? 0 };
   },
@@ -12119,12 +11878,7 @@ export function readStateRecords(r: WireReader, end: number): StateRecords {
 
 export const StateRecords: MessageType<StateRecords> = {
   typeName: 'understudy.v1.StateRecords',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'records', 'records', 'records', 'message', {
-      repeated: true,
-      messageType: () => StateRecord,
-    }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'records', 'message', { repeated: true, messageType: () => StateRecord })],
   create(init?: Partial<StateRecords>): StateRecords {
     return { records: init?.records ?? [] };
   },
@@ -12191,10 +11945,7 @@ export function readStateRecord(r: WireReader, end: number): StateRecord {
 
 export const StateRecord: MessageType<StateRecord> = {
   typeName: 'understudy.v1.StateRecord',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'bytes'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'key', 'bytes'), /* @__PURE__ */ describeField(2, 'value', 'bytes')],
   create(init?: Partial<StateRecord>): StateRecord {
     return { key: init?.key ?? EMPTY_BYTES, value: init?.value ?? EMPTY_BYTES };
   },
@@ -12252,7 +12003,7 @@ export function readInspectRequest(r: WireReader, end: number): InspectRequest {
 
 export const InspectRequest: MessageType<InspectRequest> = {
   typeName: 'understudy.v1.InspectRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'dial', 'dial', 'dial', 'uint64', { repeated: true })],
+  fields: [/* @__PURE__ */ describeField(1, 'dial', 'uint64', { repeated: true })],
   create(init?: Partial<InspectRequest>): InspectRequest {
     return { dial: init?.dial ?? [] };
   },
@@ -12345,15 +12096,10 @@ export function readInspectResponse(r: WireReader, end: number): InspectResponse
 export const InspectResponse: MessageType<InspectResponse> = {
   typeName: 'understudy.v1.InspectResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'profile', 'profile', 'profile', 'message', {
-      messageType: () => InspectedProfile,
-    }),
-    /* @__PURE__ */ describeField(2, 'dials', 'dials', 'dials', 'message', {
-      repeated: true,
-      messageType: () => InspectedDial,
-    }),
-    /* @__PURE__ */ describeField(3, 'unconnected', 'unconnected', 'unconnected', 'uint64', { repeated: true }),
-    /* @__PURE__ */ describeField(40, 'security', 'security', 'security', 'message', {
+    /* @__PURE__ */ describeField(1, 'profile', 'message', { messageType: () => InspectedProfile }),
+    /* @__PURE__ */ describeField(2, 'dials', 'message', { repeated: true, messageType: () => InspectedDial }),
+    /* @__PURE__ */ describeField(3, 'unconnected', 'uint64', { repeated: true }),
+    /* @__PURE__ */ describeField(40, 'security', 'message', {
       oneof: '_security',
       messageType: () => MachineSecurity,
     }),
@@ -12431,8 +12177,8 @@ export function readInspectedDial(r: WireReader, end: number): InspectedDial {
 export const InspectedDial: MessageType<InspectedDial> = {
   typeName: 'understudy.v1.InspectedDial',
   fields: [
-    /* @__PURE__ */ describeField(1, 'ID', 'ID', 'id', 'uint64'),
-    /* @__PURE__ */ describeField(2, 'failure', 'failure', 'failure', 'string'),
+    /* @__PURE__ */ describeField(1, 'ID', 'uint64', { localName: 'id' }),
+    /* @__PURE__ */ describeField(2, 'failure', 'string'),
   ],
   create(init?: Partial<InspectedDial>): InspectedDial {
     return { id: init?.id ?? 0, failure: init?.failure ?? '' };
@@ -12659,37 +12405,22 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
 export const InspectedProfile: MessageType<InspectedProfile> = {
   typeName: 'understudy.v1.InspectedProfile',
   fields: [
-    /* @__PURE__ */ describeField(1, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64', { oneof: '_disk_bytes' }),
-    /* @__PURE__ */ describeField(2, 'heap_bytes', 'heapBytes', 'heapBytes', 'uint64', { oneof: '_heap_bytes' }),
-    /* @__PURE__ */ describeField(3, 'total_bytes', 'totalBytes', 'totalBytes', 'uint64', { oneof: '_total_bytes' }),
-    /* @__PURE__ */ describeField(4, 'can_write', 'canWrite', 'canWrite', 'bool'),
-    /* @__PURE__ */ describeField(5, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
-    /* @__PURE__ */ describeField(6, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'uint64'),
-    /* @__PURE__ */ describeField(7, 'max_txn_ops', 'maxTxnOps', 'maxTxnOps', 'uint64'),
-    /* @__PURE__ */ describeField(8, 'heartbeat_interval_ms', 'heartbeatIntervalMs', 'heartbeatIntervalMs', 'uint64'),
-    /* @__PURE__ */ describeField(9, 'election_timeout_ms', 'electionTimeoutMs', 'electionTimeoutMs', 'uint64'),
-    /* @__PURE__ */ describeField(10, 'token_scheme', 'tokenScheme', 'tokenScheme', 'string'),
-    /* @__PURE__ */ describeField(
-      11,
-      'requires_client_certificates',
-      'requiresClientCertificates',
-      'requiresClientCertificates',
-      'bool',
-    ),
-    /* @__PURE__ */ describeField(12, 'issues_tokens', 'issuesTokens', 'issuesTokens', 'bool'),
-    /* @__PURE__ */ describeField(13, 'certificate_fault', 'certificateFault', 'certificateFault', 'string'),
-    /* @__PURE__ */ describeField(14, 'compacts', 'compacts', 'compacts', 'bool', { oneof: '_compacts' }),
-    /* @__PURE__ */ describeField(40, 'has_plain_peer_port', 'hasPlainPeerPort', 'hasPlainPeerPort', 'bool', {
-      oneof: '_has_plain_peer_port',
-    }),
-    /* @__PURE__ */ describeField(
-      41,
-      'has_expired_certificate',
-      'hasExpiredCertificate',
-      'hasExpiredCertificate',
-      'bool',
-      { oneof: '_has_expired_certificate' },
-    ),
+    /* @__PURE__ */ describeField(1, 'disk_bytes', 'uint64', { oneof: '_disk_bytes' }),
+    /* @__PURE__ */ describeField(2, 'heap_bytes', 'uint64', { oneof: '_heap_bytes' }),
+    /* @__PURE__ */ describeField(3, 'total_bytes', 'uint64', { oneof: '_total_bytes' }),
+    /* @__PURE__ */ describeField(4, 'can_write', 'bool'),
+    /* @__PURE__ */ describeField(5, 'quota_bytes', 'uint64'),
+    /* @__PURE__ */ describeField(6, 'max_request_bytes', 'uint64'),
+    /* @__PURE__ */ describeField(7, 'max_txn_ops', 'uint64'),
+    /* @__PURE__ */ describeField(8, 'heartbeat_interval_ms', 'uint64'),
+    /* @__PURE__ */ describeField(9, 'election_timeout_ms', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'token_scheme', 'string'),
+    /* @__PURE__ */ describeField(11, 'requires_client_certificates', 'bool'),
+    /* @__PURE__ */ describeField(12, 'issues_tokens', 'bool'),
+    /* @__PURE__ */ describeField(13, 'certificate_fault', 'string'),
+    /* @__PURE__ */ describeField(14, 'compacts', 'bool', { oneof: '_compacts' }),
+    /* @__PURE__ */ describeField(40, 'has_plain_peer_port', 'bool', { oneof: '_has_plain_peer_port' }),
+    /* @__PURE__ */ describeField(41, 'has_expired_certificate', 'bool', { oneof: '_has_expired_certificate' }),
   ],
   create(init?: Partial<InspectedProfile>): InspectedProfile {
     return {
@@ -12876,25 +12607,19 @@ export function readMachineSecurity(r: WireReader, end: number): MachineSecurity
 export const MachineSecurity: MessageType<MachineSecurity> = {
   typeName: 'understudy.v1.MachineSecurity',
   fields: [
-    /* @__PURE__ */ describeField(1, 'clients', 'clients', 'clients', 'message', { messageType: () => PortSecurity }),
-    /* @__PURE__ */ describeField(2, 'peers', 'peers', 'peers', 'message', { messageType: () => PortSecurity }),
-    /* @__PURE__ */ describeField(3, 'certificates', 'certificates', 'certificates', 'message', {
+    /* @__PURE__ */ describeField(1, 'clients', 'message', { messageType: () => PortSecurity }),
+    /* @__PURE__ */ describeField(2, 'peers', 'message', { messageType: () => PortSecurity }),
+    /* @__PURE__ */ describeField(3, 'certificates', 'message', {
       repeated: true,
       messageType: () => CertificateExpiry,
     }),
-    /* @__PURE__ */ describeField(4, 'certificate_login', 'certificateLogin', 'certificateLogin', 'bool'),
-    /* @__PURE__ */ describeField(5, 'token_key', 'tokenKey', 'tokenKey', 'string'),
-    /* @__PURE__ */ describeField(6, 'has_secret', 'hasSecret', 'hasSecret', 'bool'),
-    /* @__PURE__ */ describeField(7, 'encrypts_backups', 'encryptsBackups', 'encryptsBackups', 'bool', {
-      oneof: '_encrypts_backups',
-    }),
-    /* @__PURE__ */ describeField(8, 'unusable_flags', 'unusableFlags', 'unusableFlags', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(9, 'backup_key_id', 'backupKeyId', 'backupKeyId', 'string', {
-      oneof: '_backup_key_id',
-    }),
-    /* @__PURE__ */ describeField(10, 'forwarding_fault', 'forwardingFault', 'forwardingFault', 'string', {
-      oneof: '_forwarding_fault',
-    }),
+    /* @__PURE__ */ describeField(4, 'certificate_login', 'bool'),
+    /* @__PURE__ */ describeField(5, 'token_key', 'string'),
+    /* @__PURE__ */ describeField(6, 'has_secret', 'bool'),
+    /* @__PURE__ */ describeField(7, 'encrypts_backups', 'bool', { oneof: '_encrypts_backups' }),
+    /* @__PURE__ */ describeField(8, 'unusable_flags', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'backup_key_id', 'string', { oneof: '_backup_key_id' }),
+    /* @__PURE__ */ describeField(10, 'forwarding_fault', 'string', { oneof: '_forwarding_fault' }),
   ],
   create(init?: Partial<MachineSecurity>): MachineSecurity {
     return {
@@ -13095,18 +12820,18 @@ export function readPortSecurity(r: WireReader, end: number): PortSecurity {
 export const PortSecurity: MessageType<PortSecurity> = {
   typeName: 'understudy.v1.PortSecurity',
   fields: [
-    /* @__PURE__ */ describeField(1, 'plain_urls', 'plainUrls', 'plainUrls', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(2, 'has_tls', 'hasTls', 'hasTls', 'bool'),
-    /* @__PURE__ */ describeField(3, 'ca_keys', 'caKeys', 'caKeys', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(4, 'ca_subjects', 'caSubjects', 'caSubjects', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(5, 'ca_issuers', 'caIssuers', 'caIssuers', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(6, 'allowed_cns', 'allowedCns', 'allowedCns', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(7, 'allowed_hosts', 'allowedHosts', 'allowedHosts', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(8, 'own_names', 'ownNames', 'ownNames', 'string', { repeated: true }),
-    /* @__PURE__ */ describeField(9, 'revoked', 'revoked', 'revoked', 'uint64'),
-    /* @__PURE__ */ describeField(10, 'revoked_digest', 'revokedDigest', 'revokedDigest', 'string'),
-    /* @__PURE__ */ describeField(11, 'requires_tls13', 'requiresTls13', 'requiresTls13', 'bool'),
-    /* @__PURE__ */ describeField(12, 'ciphers', 'ciphers', 'ciphers', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(1, 'plain_urls', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(2, 'has_tls', 'bool'),
+    /* @__PURE__ */ describeField(3, 'ca_keys', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(4, 'ca_subjects', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(5, 'ca_issuers', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(6, 'allowed_cns', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(7, 'allowed_hosts', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(8, 'own_names', 'string', { repeated: true }),
+    /* @__PURE__ */ describeField(9, 'revoked', 'uint64'),
+    /* @__PURE__ */ describeField(10, 'revoked_digest', 'string'),
+    /* @__PURE__ */ describeField(11, 'requires_tls13', 'bool'),
+    /* @__PURE__ */ describeField(12, 'ciphers', 'string', { repeated: true }),
   ],
   create(init?: Partial<PortSecurity>): PortSecurity {
     return {
@@ -13210,10 +12935,10 @@ export function readCertificateExpiry(r: WireReader, end: number): CertificateEx
 export const CertificateExpiry: MessageType<CertificateExpiry> = {
   typeName: 'understudy.v1.CertificateExpiry',
   fields: [
-    /* @__PURE__ */ describeField(1, 'flag', 'flag', 'flag', 'string'),
-    /* @__PURE__ */ describeField(2, 'is_ca', 'isCa', 'isCa', 'bool'),
-    /* @__PURE__ */ describeField(3, 'expires_ms', 'expiresMs', 'expiresMs', 'int64'),
-    /* @__PURE__ */ describeField(4, 'state', 'state', 'state', 'string'),
+    /* @__PURE__ */ describeField(1, 'flag', 'string'),
+    /* @__PURE__ */ describeField(2, 'is_ca', 'bool'),
+    /* @__PURE__ */ describeField(3, 'expires_ms', 'int64'),
+    /* @__PURE__ */ describeField(4, 'state', 'string'),
   ],
   create(init?: Partial<CertificateExpiry>): CertificateExpiry {
     return {

@@ -67,9 +67,9 @@ export function readCampaignRequest(r: WireReader, end: number): CampaignRequest
 export const CampaignRequest: MessageType<CampaignRequest> = {
   typeName: 'v3electionpb.CampaignRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'lease', 'lease', 'lease', 'exact64'),
-    /* @__PURE__ */ describeField(3, 'value', 'value', 'value', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'name', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(3, 'value', 'bytes'),
   ],
   create(init?: Partial<CampaignRequest>): CampaignRequest {
     return { name: init?.name ?? EMPTY_BYTES, lease: init?.lease ?? 0n, value: init?.value ?? EMPTY_BYTES };
@@ -140,8 +140,8 @@ export function readCampaignResponse(r: WireReader, end: number): CampaignRespon
 export const CampaignResponse: MessageType<CampaignResponse> = {
   typeName: 'v3electionpb.CampaignResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'leader', 'leader', 'leader', 'message', { messageType: () => LeaderKey }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'leader', 'message', { messageType: () => LeaderKey }),
   ],
   create(init?: Partial<CampaignResponse>): CampaignResponse {
     return { header: init?.header, leader: init?.leader };
@@ -231,10 +231,10 @@ export function readLeaderKey(r: WireReader, end: number): LeaderKey {
 export const LeaderKey: MessageType<LeaderKey> = {
   typeName: 'v3electionpb.LeaderKey',
   fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'key', 'key', 'key', 'bytes'),
-    /* @__PURE__ */ describeField(3, 'rev', 'rev', 'rev', 'int64'),
-    /* @__PURE__ */ describeField(4, 'lease', 'lease', 'lease', 'exact64'),
+    /* @__PURE__ */ describeField(1, 'name', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'key', 'bytes'),
+    /* @__PURE__ */ describeField(3, 'rev', 'int64'),
+    /* @__PURE__ */ describeField(4, 'lease', 'exact64'),
   ],
   create(init?: Partial<LeaderKey>): LeaderKey {
     return {
@@ -297,7 +297,7 @@ export function readLeaderRequest(r: WireReader, end: number): LeaderRequest {
 
 export const LeaderRequest: MessageType<LeaderRequest> = {
   typeName: 'v3electionpb.LeaderRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes')],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'bytes')],
   create(init?: Partial<LeaderRequest>): LeaderRequest {
     return { name: init?.name ?? EMPTY_BYTES };
   },
@@ -367,8 +367,8 @@ export function readLeaderResponse(r: WireReader, end: number): LeaderResponse {
 export const LeaderResponse: MessageType<LeaderResponse> = {
   typeName: 'v3electionpb.LeaderResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'kv', 'kv', 'kv', 'message', { messageType: () => KeyValue }),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'kv', 'message', { messageType: () => KeyValue }),
   ],
   create(init?: Partial<LeaderResponse>): LeaderResponse {
     return { header: init?.header, kv: init?.kv };
@@ -427,7 +427,7 @@ export function readResignRequest(r: WireReader, end: number): ResignRequest {
 
 export const ResignRequest: MessageType<ResignRequest> = {
   typeName: 'v3electionpb.ResignRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'leader', 'leader', 'leader', 'message', { messageType: () => LeaderKey })],
+  fields: [/* @__PURE__ */ describeField(1, 'leader', 'message', { messageType: () => LeaderKey })],
   create(init?: Partial<ResignRequest>): ResignRequest {
     return { leader: init?.leader };
   },
@@ -485,9 +485,7 @@ export function readResignResponse(r: WireReader, end: number): ResignResponse {
 
 export const ResignResponse: MessageType<ResignResponse> = {
   typeName: 'v3electionpb.ResignResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<ResignResponse>): ResignResponse {
     return { header: init?.header };
   },
@@ -556,8 +554,8 @@ export function readProclaimRequest(r: WireReader, end: number): ProclaimRequest
 export const ProclaimRequest: MessageType<ProclaimRequest> = {
   typeName: 'v3electionpb.ProclaimRequest',
   fields: [
-    /* @__PURE__ */ describeField(1, 'leader', 'leader', 'leader', 'message', { messageType: () => LeaderKey }),
-    /* @__PURE__ */ describeField(2, 'value', 'value', 'value', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'leader', 'message', { messageType: () => LeaderKey }),
+    /* @__PURE__ */ describeField(2, 'value', 'bytes'),
   ],
   create(init?: Partial<ProclaimRequest>): ProclaimRequest {
     return { leader: init?.leader, value: init?.value ?? EMPTY_BYTES };
@@ -616,9 +614,7 @@ export function readProclaimResponse(r: WireReader, end: number): ProclaimRespon
 
 export const ProclaimResponse: MessageType<ProclaimResponse> = {
   typeName: 'v3electionpb.ProclaimResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<ProclaimResponse>): ProclaimResponse {
     return { header: init?.header };
   },

@@ -54,10 +54,7 @@ export function readLockRequest(r: WireReader, end: number): LockRequest {
 
 export const LockRequest: MessageType<LockRequest> = {
   typeName: 'v3lockpb.LockRequest',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'name', 'name', 'name', 'bytes'),
-    /* @__PURE__ */ describeField(2, 'lease', 'lease', 'lease', 'exact64'),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'name', 'bytes'), /* @__PURE__ */ describeField(2, 'lease', 'exact64')],
   create(init?: Partial<LockRequest>): LockRequest {
     return { name: init?.name ?? EMPTY_BYTES, lease: init?.lease ?? 0n };
   },
@@ -127,8 +124,8 @@ export function readLockResponse(r: WireReader, end: number): LockResponse {
 export const LockResponse: MessageType<LockResponse> = {
   typeName: 'v3lockpb.LockResponse',
   fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-    /* @__PURE__ */ describeField(2, 'key', 'key', 'key', 'bytes'),
+    /* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader }),
+    /* @__PURE__ */ describeField(2, 'key', 'bytes'),
   ],
   create(init?: Partial<LockResponse>): LockResponse {
     return { header: init?.header, key: init?.key ?? EMPTY_BYTES };
@@ -187,7 +184,7 @@ export function readUnlockRequest(r: WireReader, end: number): UnlockRequest {
 
 export const UnlockRequest: MessageType<UnlockRequest> = {
   typeName: 'v3lockpb.UnlockRequest',
-  fields: [/* @__PURE__ */ describeField(1, 'key', 'key', 'key', 'bytes')],
+  fields: [/* @__PURE__ */ describeField(1, 'key', 'bytes')],
   create(init?: Partial<UnlockRequest>): UnlockRequest {
     return { key: init?.key ?? EMPTY_BYTES };
   },
@@ -245,9 +242,7 @@ export function readUnlockResponse(r: WireReader, end: number): UnlockResponse {
 
 export const UnlockResponse: MessageType<UnlockResponse> = {
   typeName: 'v3lockpb.UnlockResponse',
-  fields: [
-    /* @__PURE__ */ describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
-  ],
+  fields: [/* @__PURE__ */ describeField(1, 'header', 'message', { messageType: () => ResponseHeader })],
   create(init?: Partial<UnlockResponse>): UnlockResponse {
     return { header: init?.header };
   },
