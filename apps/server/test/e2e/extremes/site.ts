@@ -103,6 +103,8 @@ export class Site {
     const standby = await Container.start(await this.#cluster.prepareMachine('n4'));
     this.#containers.push(standby);
     await standby.ready();
+    // Loading the program is one long turn.
+    for (const container of this.#containers) await container.takeUsage();
   }
 
   async stop(): Promise<void> {
