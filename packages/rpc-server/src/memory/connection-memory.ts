@@ -42,8 +42,7 @@ export class ConnectionMemory {
         () => this.progressed(),
       );
     if (socket.destroyed) this.#close();
-    // Thousands of clients may leave at once, too.
-    const left = (): void => budget.pace.received();
+    const left = (): void => budget.pace.left();
     socket.on('end', left).on(errorMonitor, left);
     socket.on('drain', () => this.refresh()).on('close', () => this.#close());
   }

@@ -10,6 +10,8 @@ import { setReading } from '../node/private-fields.js';
 
 /** Half of the default heartbeat interval. Ordinary load stays far below it. */
 const INTAKE_MS = 50;
+/** What it takes to close a connection and to cancel its calls. Node does that after all reads of the turn. */
+const CLOSE_MS = 0.2;
 
 export class IntakePace {
   readonly #logger: Logger | undefined;
@@ -47,6 +49,12 @@ export class IntakePace {
       this.#isSuspended = true;
       for (const socket of this.#sockets.keys()) setReading(socket, false, this.#logger);
     }
+  }
+
+  /** To be called when a client has closed or reset its connection. */
+  left(): void {
+    if (this.#sinceMs !== null) this.#sinceMs -= CLOSE_MS;
+    this.received();
   }
 
   readonly #endTurn = (): void => {
