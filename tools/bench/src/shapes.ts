@@ -34,8 +34,12 @@ function addCosts(run: Run, name: string, result: Measurement): void {
   run.add(`${name}: estimated limit a second`, 1e6 / result.eventLoopUs, '', 'more');
 }
 
+/** Measured on new members, and again after 40,000 puts: V8 needs that many commits to optimize their code. */
 export async function putsOfOne(run: Run): Promise<void> {
-  await addSpeed(run, 'put, 1 client', { op: 'put', leaderOnly: true, requests: 6000, valueBytes: SMALL_BYTES });
+  const name = 'put, 1 client';
+  const shape = { op: 'put', leaderOnly: true, requests: 6000, valueBytes: SMALL_BYTES } as const;
+  run.add(`${name}: p99, cold`, (await run.load(name, shape)).p99Ms, 'ms');
+  await addSpeed(run, name, shape, { requests: 40_000 - shape.requests });
 }
 
 export async function putsOfMany(run: Run): Promise<void> {
