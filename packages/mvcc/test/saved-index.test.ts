@@ -1,7 +1,7 @@
 import type { Store } from '@understudy/store';
 import { writeBatch } from '@understudy/store/testing';
 import * as fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Mvcc, RecordsSum, SavedIndex } from '../src/index.js';
 import { revisionKey } from '../src/records/record-key.js';
 import {
@@ -307,6 +307,54 @@ it('a piece has no more versions than asked for, also of one key', async () => {
   walk.close();
   expect(sizes.length).toBeGreaterThanOrEqual(10);
   expect(Math.max(...sizes)).toBeLessThan(3000);
+});
+
+describe('a save of keys that have changed since the flush', () => {
+  const change = fc.record({ key: fc.constantFrom('a', 'b', 'c'), lease: fc.constantFrom(0n, 0n, 7n, null) });
+
+  it('gives the index as of that flush', () =>
+    fc.assert(
+      fc.asyncProperty(fc.array(change), fc.array(change, { maxLength: 4 }), async (before, after) => {
+        const { mvcc, store } = await fresh();
+        const apply = ({ key, lease }: (typeof before)[number]): unknown =>
+          lease === null ? ok(mvcc.deleteRange(deleteOf(key))) : ok(mvcc.put(putOf(key, 'v', { lease })));
+        ok(mvcc.leaseGrant(7n, 60));
+        before.forEach(apply);
+        await flush(mvcc, store);
+        const expected = save(mvcc, undefined, 1000);
+        after.filter(({ key }) => before.some((each) => each.key === key && each.lease !== null)).forEach(apply);
+        expect(save(mvcc, undefined, 1000)).toEqual(expected);
+      }),
+    ));
+
+  /** Each read of the store takes a millisecond. */
+  async function withSlowReads(): Promise<{ mvcc: Mvcc; reads: () => number }> {
+    let reads = (): number => 0;
+    const { mvcc, store } = await fresh({ now: () => reads() });
+    for (let i = 0; i < 100; i++) ok(mvcc.put(putOf(`k${i}`, 'old')));
+    await flush(mvcc, store);
+    const { mock } = vi.spyOn(store, 'getSync');
+    reads = () => mock.calls.length;
+    return { mvcc, reads };
+  }
+
+  it('reads no record if they only got new values', async () => {
+    const { mvcc, reads } = await withSlowReads();
+    for (let i = 0; i < 100; i++) ok(mvcc.put(putOf(`k${i}`, 'new')));
+    save(mvcc);
+    expect(reads()).toBe(0);
+  });
+
+  it('reads the records of deleted keys in short steps', async () => {
+    const { mvcc, reads } = await withSlowReads();
+    const expected = save(mvcc, undefined, 1000);
+    ok(mvcc.deleteRange(deleteOf('k', 'l')));
+    const walk = mvcc.saveIndex();
+    expect(walk.prepare(1000)).toBe(false);
+    expect(reads()).toBeLessThanOrEqual(16);
+    expect([Uint8Array.from(walk.next(1000) ?? [])]).toEqual(expected);
+    expect(reads()).toBe(100);
+  });
 });
 
 describe('the check of the records that were not read', () => {

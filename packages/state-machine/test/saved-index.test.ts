@@ -237,7 +237,9 @@ it('a save that is interrupted leaves the earlier index', async () => {
   const before = await readFile(`${database}.index/0`);
   const folder = new IndexFolder(systemDisk, database);
   const walk = state.mvcc.saveIndex();
-  const twoPieces = { saveIndex: () => ({ next: () => walk.next(KEYS / 2), close: () => walk.close() }) } as never;
+  const twoPieces = {
+    saveIndex: () => ({ prepare: () => true, next: () => walk.next(KEYS / 2), close: () => walk.close() }),
+  } as never;
   await expect(folder.save(twoPieces, () => Promise.reject(new Error('killed')))).rejects.toThrow('killed');
   expect(await readFile(`${database}.index/0`)).toEqual(before);
   expect((await readdir(root)).filter((name) => name.endsWith('.next'))).toEqual([]);

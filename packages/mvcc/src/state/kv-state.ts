@@ -37,6 +37,8 @@ export class KvState {
   bytes = 0;
   /** Keys and values of all puts since the opening. */
   putBytes = 0;
+  /** Each put of a live key after this revision has kept the key's lease, and has raised its version by one. */
+  leasesKeptAfter = 0;
   /** A long change is between two of its steps. Readers see the revision before it. */
   paused = false;
   readonly changeCounts = new ChangeCounts();
@@ -75,6 +77,7 @@ export class KvState {
     const lived = found?.live === true;
     const createRevision = lived ? found.createRevision : main;
     const version = lived ? found.version + 1 : 1;
+    if (lived && found.lease !== lease) this.leasesKeptAfter = main;
     const leaseId = lease === null ? 0n : lease.id;
     const { log } = this;
     const size = putSize(keyBytes, value);
@@ -130,6 +133,7 @@ export class KvState {
     size: number,
   ): void {
     const entry = this.addVersion(key, this.index.getToWrite(key), main, mark, createRevision, version, checksum, size);
+    this.leasesKeptAfter = main;
     this.leases.attach(entry, lease === 0n ? null : (this.leases.get(lease) ?? null));
   }
 

@@ -8,6 +8,7 @@ import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { keyValueOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
+import { READ_WORK, TimeSlice } from '../state/time-slice.js';
 import { type Newest, PieceWriter } from './index-piece.js';
 
 export class IndexSave {
@@ -17,6 +18,10 @@ export class IndexSave {
   /** How many versions of that key are in earlier pieces. */
   private resumeAfter = 0;
   private piece = 0;
+  /** How many versions the unfinished piece has. */
+  private versions = 0;
+  /** The last piece has been returned. */
+  private isOver = false;
   private readonly release: () => void;
 
   constructor(
@@ -29,45 +34,63 @@ export class IndexSave {
   }
 
   /**
+   * Works on the next piece for a few milliseconds. Returns true once `next` has nothing left to read. Throws the errors of
+   * a read.
+   */
+  prepare(maxVersions: number): boolean {
+    if (this.resumeAt === null) return true;
+    const slice = new TimeSlice(this.state.now);
+    const cursor = new KeyCursor(this.state.index, this.resumeAt, END_OF_KEYS);
+    while (this.versions < maxVersions && this.writer.hasRoom && !slice.isOver) {
+      const entry = cursor.next();
+      if (entry === null) {
+        this.resumeAt = null;
+        return true;
+      }
+      const count = entry.positionAt(this.revision) + 1;
+      const first = this.resumeAfter;
+      const left = maxVersions - this.versions;
+      if (count - first > left) {
+        this.resumeAt = entry.key;
+        this.resumeAfter += left;
+        this.versions = maxVersions;
+        this.writer.addNote(entry, first, this.resumeAfter);
+        return true;
+      }
+      if (count > 0) this.writer.add(entry, first, count - 1, this.asNewest(entry, count - 1, slice));
+      this.versions += Math.max(1, count - first);
+      this.resumeAfter = 0;
+    }
+    this.resumeAt = cursor.resumeAt;
+    return !slice.isOver;
+  }
+
+  /**
    * The next piece, with at most `maxVersions` versions; null after the last one. Valid until the next call. Throws the
    * errors of a read.
    */
   next(maxVersions: number): Uint8Array | null {
-    if (this.resumeAt === null) return null;
-    this.visit(this.resumeAt, maxVersions);
-    return this.writer.take({ piece: this.piece++, isLast: this.resumeAt === null, revision: this.revision });
+    if (this.isOver) return null;
+    while (!this.prepare(maxVersions));
+    this.versions = 0;
+    this.isOver = this.resumeAt === null;
+    return this.writer.take({ piece: this.piece++, isLast: this.isOver, revision: this.revision });
   }
 
   close(): void {
     this.release();
   }
 
-  private visit(from: string, maxVersions: number): void {
-    const cursor = new KeyCursor(this.state.index, from, END_OF_KEYS);
-    for (let left = maxVersions; left > 0 && this.writer.hasRoom;) {
-      const entry = cursor.next();
-      if (entry === null) {
-        this.resumeAt = null;
-        return;
-      }
-      const count = entry.positionAt(this.revision) + 1;
-      const first = this.resumeAfter;
-      if (count - first > left) {
-        this.resumeAt = entry.key;
-        this.resumeAfter += left;
-        this.writer.addNote(entry, first, this.resumeAfter);
-        return;
-      }
-      if (count > 0) this.writer.add(entry, first, count - 1, this.asNewest(entry, count - 1));
-      left -= Math.max(1, count - first);
-      this.resumeAfter = 0;
+  /** The numbers that the key had when this version was its newest. */
+  private asNewest(entry: KeyEntry, position: number, slice: TimeSlice): Newest {
+    const { createRevision, version, lease, live } = entry;
+    const laterVersions = entry.newest - position;
+    const hasOnlyNewValues = live && createRevision <= this.revision && this.state.leasesKeptAfter <= this.revision;
+    if (laterVersions === 0 || hasOnlyNewValues) {
+      return { createRevision, version: version - laterVersions, lease: lease?.id ?? 0n };
     }
-    this.resumeAt = cursor.resumeAt;
-  }
-
-  private asNewest(entry: KeyEntry, position: number): Newest {
-    // If the version was replaced since, only its record has these numbers.
-    if (!entry.isNewest(position)) return keyValueOf(this.state.reader.peek(entry, position), true);
-    return { createRevision: entry.createRevision, version: entry.version, lease: entry.lease?.id ?? 0n };
+    const record = this.state.reader.peek(entry, position);
+    slice.spend(READ_WORK);
+    return keyValueOf(record, true);
   }
 }

@@ -93,7 +93,7 @@ export class IndexFolder implements SavedIndex {
   }
 
   /**
-   * Replaces the index by that of the last flush. `pause` is awaited between pieces; if it rejects, the earlier index
+   * Replaces the index by that of the last flush. `pause` is awaited between steps; if it rejects, the earlier index
    * stays. It also stays if the new one would leave less free space than `headroomBytes`.
    */
   async save(mvcc: Mvcc, pause: () => Promise<void>, headroomBytes = 0): Promise<void> {
@@ -104,10 +104,12 @@ export class IndexFolder implements SavedIndex {
     const sparedBytes = Math.max(SPARED_BYTES, headroomBytes);
     const index = mvcc.saveIndex();
     try {
-      for (let piece = index.next(VERSIONS_A_PIECE), number = 0; piece !== null; number++) {
+      for (let number = 0; ; number++) {
+        while (!index.prepare(VERSIONS_A_PIECE)) await pause();
+        const piece = index.next(VERSIONS_A_PIECE);
+        if (piece === null) break;
+        if (number > 0) await pause();
         await this.#write(join(next, String(number)), piece, sparedBytes);
-        piece = index.next(VERSIONS_A_PIECE);
-        if (piece !== null) await pause();
       }
       await this.#change(() => this.#replaceBy(next));
     } catch (error) {
