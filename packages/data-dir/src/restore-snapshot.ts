@@ -11,6 +11,7 @@ import { bootstrapClusterId, formatId, type MemberRecord, randomId } from '@unde
 import type { RevisionRaise, SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { type Inheritance, restoreState, StateDirectory } from '@understudy/state-machine';
+import { RESTORED_VERSION } from '@understudy/state-machine/internal';
 import { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
 import {
@@ -135,9 +136,10 @@ function restoredClusterId(
 ): number {
   // One member has nobody to agree with.
   if (voters.length === 1) return randomId();
-  // Earlier releases raise the revision in the restore itself, so their members have another state.
+  // Earlier releases restore another cluster version and raise the revision themselves, so their members must be refused.
   const raise = bumpRevision === 0 ? '0' : `by the leader ${bumpRevision ?? ''}`;
-  return bootstrapClusterId(voters, `restored ${hash} ${raise}${JSON.stringify(inherited) ?? ''}`);
+  const state = `${hash} at version ${RESTORED_VERSION} ${raise}${JSON.stringify(inherited) ?? ''}`;
+  return bootstrapClusterId(voters, `restored ${state}`);
 }
 
 /** Parses the flags as the server does. */

@@ -1,9 +1,12 @@
+import { hash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { dataDirectoryOf } from '@understudy/cluster/internal/directory';
-import { formatId } from '@understudy/cluster/internal/tables';
-import { revisionFloor } from '@understudy/mvcc';
+import { bootstrapClusterId, formatId } from '@understudy/cluster/internal/tables';
+import { packSnapshot, revisionFloor, type SnapshotChange, writeSnapshot } from '@understudy/mvcc';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -25,6 +28,20 @@ const options = {
   initialClusterToken: undefined,
   checkHash: true,
 };
+
+/** Puts of distinct keys, whose values are long enough for value files. */
+function changesOf(count: number): SnapshotChange[] {
+  return Array.from({ length: count }, (_, at) => {
+    const revisions = { createRevision: at + 2, modRevision: at + 2, sub: 0, version: 1 };
+    return { key: Buffer.from(`k${at}`), value: Buffer.alloc(300, at), ...revisions, lease: 0n, deleted: false };
+  });
+}
+
+function snapshotOf(history: readonly SnapshotChange[]): AsyncIterable<Uint8Array> {
+  const access = { authEnabled: false, authRevision: 1, users: [], roles: [] };
+  const content = { revision: history.length + 1, compactRevision: -1, leases: [], ...access };
+  return packSnapshot(content, () => Readable.from([history]));
+}
 
 it('makes the given directory, also if its name ends with a slash, and raises the revision', async () => {
   const floor = revisionFloor(Date.now());
@@ -59,6 +76,72 @@ it.each([
     expect(format === 6).toBe(isRaisePending);
   },
 );
+
+it('stores long values in value files and saves the index, so that the first start need not read them', async () => {
+  const dataDir = join(directory, 'x');
+  await restoreSnapshot(snapshotOf(changesOf(10_000)), { ...options, dataDir });
+  const states = await StateDirectory.open(dataDirectoryOf(dataDir).state);
+  expect(await readdir(states.current)).toContain('000001.values');
+  const state = await ReplicatedState.open({ directory: states, mvccOptions: {}, indexedRecords: 10_000 });
+  try {
+    expect(state.mvcc.unread?.records).toBe(10_000);
+    expect(state.mvcc.stats().keys).toBe(10_000);
+    // It waits for the check of all records.
+    (await state.openExport()).close();
+  } finally {
+    await state.close();
+  }
+});
+
+it('restores a file without records', async () => {
+  const header = {
+    clusterId: 'c',
+    memberId: 'm',
+    index: 1,
+    term: 1,
+    revision: 1,
+    sum: { high: 0, low: 0, records: 0 },
+  };
+  const dataDir = join(directory, 'x');
+  const { revision } = await restoreSnapshot(writeSnapshot(header, Readable.from([])), { ...options, dataDir });
+  const states = await StateDirectory.open(dataDirectoryOf(dataDir).state);
+  const state = await ReplicatedState.open({ directory: states, mvccOptions: {} });
+  await state.close();
+  expect(state.mvcc.revision).toBe(revision);
+});
+
+const changes = changesOf(10_000);
+const whole = await buffer(snapshotOf(changes));
+const flipped = (at: number) => Readable.from([whole.with(at, (whole.at(at) as number) ^ 1)]);
+function rehashed(right: string, wrong: string): Readable {
+  const body = Buffer.from(whole.toString('latin1', 0, whole.length - 32).replace(right, wrong), 'latin1');
+  return Readable.from([body, hash('sha256', body, 'buffer')]);
+}
+it.each([
+  ['a changed value', () => rehashed('k5000', 'k500x'), 'do not match their checksum'],
+  ['a changed hash', () => flipped(-1), 'its hash is not the one at its end'],
+  ['another revision in its header', () => rehashed('"revision":10001', '"revision":10002'), 'not 10002'],
+  ['another sum in its header', () => rehashed('"records":10002', '"records":10003'), '10003 with sum'],
+  ['no end', () => Readable.from([whole.subarray(0, -1000)]), 'it ends after'],
+  ['no bytes', () => Readable.from([]), 'it ends after 0 bytes'],
+  ['reordered records', () => snapshotOf([...changes.slice(1), ...changes.slice(0, 1)]), 'out of order'],
+  ['a record twice', () => snapshotOf([...changes, ...changes.slice(-1)]), 'out of order'],
+])('refuses a file with %s, and leaves nothing', async (_what, chunks, cause) => {
+  await expect(restoreSnapshot(chunks(), { ...options, dataDir: join(directory, 'x') })).rejects.toMatchObject({
+    code: 'damaged-snapshot',
+    message: expect.stringContaining(cause),
+  });
+  expect(await readdir(directory)).toEqual([]);
+});
+
+it('gives members another cluster than 0.2.0 does, whose restored state has no cluster version', async () => {
+  const initialCluster = 'a=http://127.0.0.1:1,b=http://127.0.0.1:2';
+  const dataDir = join(directory, 'x');
+  const restored = await restoreSnapshot(smallSnapshot(), { ...options, initialCluster, dataDir, bumpRevision: 0 });
+  const flags = { initialCluster: namedMembers(initialCluster, false), clusterToken: DEFAULT_CLUSTER_TOKEN };
+  const voters = clusterFromFlags(flags).members.map(({ id }) => id);
+  expect(restored.clusterId).not.toBe(formatId(bootstrapClusterId(voters, `restored ${restored.snapshot.hash} 0`)));
+});
 
 it('checks the flags before it reads the file', async () => {
   const unread = (async function* (): AsyncGenerator<Uint8Array> {

@@ -47,6 +47,7 @@ export type { HistoryCopy } from './snapshot/history-copy.js';
 export { packSnapshot } from './snapshot/pack-snapshot.js';
 export type { SnapshotChange, SnapshotContent } from './snapshot/snapshot-content.js';
 export type { SnapshotHeader } from './snapshot/snapshot-format.js';
+export type { ParsedSnapshot } from './snapshot/snapshot-parser.js';
 export {
   type ReadSnapshotOptions,
   readSnapshot,

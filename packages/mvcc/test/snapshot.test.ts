@@ -119,6 +119,13 @@ test.each([
   await expect(verifySnapshot(one(rehashed))).rejects.toMatchObject({ code: 'damaged-snapshot' });
 });
 
+test('a file whose records are out of order is refused, although their sum and its hash are correct', async () => {
+  const { records, header } = await file();
+  const swapped = records.toSpliced(10, 2, ...records.slice(10, 12).reverse());
+  const refused = { code: 'damaged-snapshot', message: expect.stringContaining('is out of order') };
+  await expect(verifySnapshot(writeSnapshot(header, one(swapped)))).rejects.toMatchObject(refused);
+});
+
 /** The number of chunks that the writer yields before it refuses to go on. The first chunk is the header. */
 async function chunksBeforeRefusal(chunks: AsyncIterable<Uint8Array>): Promise<number> {
   let count = 0;

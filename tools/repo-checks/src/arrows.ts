@@ -116,6 +116,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'watch',
       'snapshot',
       'salvage',
+      'internal',
     ],
     cyclesIn: ['key-index', 'watch'],
   },

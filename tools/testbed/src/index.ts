@@ -6,6 +6,7 @@ export { etcdTools } from './etcd-tools.js';
 export { expectEventually, failPendingExpectations } from './expect-eventually.js';
 export { expectSafe } from './expect-safe.js';
 export { freePorts } from './free-ports.js';
+export { ImageDisk, whyNoImages } from './image-disk.js';
 export { KubeAccess } from './kube-access.js';
 export type { KubeApi } from './kube-api.js';
 export { lacks, type Program, reportLack } from './lacks.js';

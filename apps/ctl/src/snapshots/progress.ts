@@ -6,6 +6,7 @@ import { type Io, lineWriter } from '../io.js';
 import { humanBytes } from '../output/human-bytes.js';
 
 const STEP_BYTES = 64 * 1024 * 1024;
+const READ_BYTES = 1024 * 1024;
 
 /** Takes the bytes that are done, and their total if that is known. @throws CtlError after an interrupt */
 export type Progress = (bytes: number, totalBytes?: number) => void;
@@ -25,7 +26,7 @@ export function progressOf(io: Io, doing: string): Progress {
 export async function* readWithProgress(path: string, progress: Progress): AsyncGenerator<Uint8Array> {
   const { size } = await stat(path);
   let bytes = 0;
-  for await (const chunk of createReadStream(path)) {
+  for await (const chunk of createReadStream(path, { highWaterMark: READ_BYTES })) {
     bytes += chunk.length;
     progress(bytes, size);
     yield chunk;

@@ -251,7 +251,6 @@ describeManual('upgrades and recovery', () => {
           varies: [/\d users? and \w+ policy/],
         });
         await startNewCluster(operator, setup, flags);
-        await operator.sees(1, /(Finished.*\n){3}/, setup.adapt('ctl defrag --cluster --command-timeout 10m'));
         await operator.sees(1, /has uploaded/, setup.adapt('ctl backup now'));
       });
 

@@ -1,10 +1,9 @@
 // Power cuts under load: real servers on a loop-mounted disk, stopped, their disk copied, and started from the copy.
-// How truthful such a cut is stands in image-disk.ts.
+// How truthful such a cut is stands in the testbed's image-disk.ts.
 import { tmpdir } from 'node:os';
 import { Client } from '@understudy/client';
-import { reportLack, sized, TestCluster } from '@understudy/testbed';
+import { ImageDisk, reportLack, sized, TestCluster, whyNoImages } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ImageDisk, whyNoImages } from './image-disk.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
 const IN_FLIGHT = 8;

@@ -11,21 +11,31 @@ export type BackupIdentity = Pick<Backup, 'name' | 'kind' | 'revision'>;
  * their sum; changes have no checksums but the envelope's. Throws BackupError `damaged`.
  */
 export async function verifyContent(backup: BackupIdentity, content: AsyncIterable<Uint8Array>): Promise<void> {
-  if (backup.kind === 'full')
-    await awaitSnapshot(backup, verifySnapshot(snapshotIn(readRecords(backup.name, content))));
-  else for await (const _chunk of content);
+  if (backup.kind === 'full') {
+    const snapshot = snapshotIn(readRecords(backup.name, content));
+    checkRevision(backup, await verifySnapshot(snapshot).catch((error: Error) => blame(backup, error)));
+  } else for await (const _chunk of content);
 }
 
-/** Awaits a read of the snapshot in a full backup. Throws BackupError `damaged` if it is corrupt, or another state. */
-export async function awaitSnapshot<Read extends { readonly revision: number }>(
-  { name, revision }: BackupIdentity,
-  reading: Promise<Read>,
-): Promise<Read> {
-  const read = await reading.catch((error: Error) => {
-    throw error.name === 'MvccError' ? damaged(name, error.message) : error;
-  });
-  if (read.revision !== revision) throw damaged(name, `it has revision ${read.revision}`);
+/** Passes on a read of the snapshot in a full backup. Throws BackupError `damaged` if it is corrupt, or another state. */
+export async function* readingSnapshot<Piece, Read extends { readonly revision: number }>(
+  backup: BackupIdentity,
+  reading: AsyncGenerator<Piece, Read>,
+): AsyncGenerator<Piece, Read> {
+  try {
+    return checkRevision(backup, yield* reading);
+  } catch (error) {
+    return blame(backup, error as Error);
+  }
+}
+
+function checkRevision<Read extends { readonly revision: number }>(backup: BackupIdentity, read: Read): Read {
+  if (read.revision !== backup.revision) throw damaged(backup.name, `it has revision ${read.revision}`);
   return read;
+}
+
+function blame({ name }: BackupIdentity, error: Error): never {
+  throw error.name === 'MvccError' ? damaged(name, error.message) : error;
 }
 
 /** The bytes of the snapshot file in the records of a full backup. */

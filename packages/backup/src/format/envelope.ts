@@ -26,6 +26,7 @@ const FRAME_BYTES = 256 * 1024;
 const MAX_STORED_BYTES = 2 * FRAME_BYTES;
 /** zlib takes one turn of the event loop for each chunk of output, and the turns of a busy member are long. */
 const INFLATE_OPTIONS = { maxOutputLength: FRAME_BYTES, chunkSize: FRAME_BYTES + 1 };
+const inflate = promisify(inflateRaw);
 const CIPHER = 'aes-256-gcm';
 
 /** Protects the frames of one object. `nonce` differs for each. */
@@ -59,7 +60,41 @@ export async function* seal(
  * Yields the content, which is known to be whole only when this has ended. `onKey` gets the id of the object's key, or
  * null if it is not encrypted. Throws BackupError `damaged`, `unsupported`, `no-key`.
  */
-export async function* unseal(
+export function unseal(
+  name: string,
+  chunks: AsyncIterable<Uint8Array>,
+  keys: readonly Uint8Array[],
+  onKey?: (id: string | null) => void,
+): AsyncGenerator<Buffer> {
+  return inflateFrames(name, openFrames(name, chunks, keys, onKey), 0);
+}
+
+/**
+ * The second half of `unseal`. While a frame is in use, the next `ahead` ones are decompressed in the thread pool, which
+ * a running member needs for its disk.
+ */
+export async function* inflateFrames(
+  name: string,
+  frames: AsyncIterable<Buffer>,
+  ahead: number,
+): AsyncGenerator<Buffer> {
+  const started: Promise<Buffer | null>[] = [];
+  let position = 0;
+  const takeOldest = async (): Promise<Buffer> => {
+    const plain = await started.shift();
+    if (!plain) throw damaged(name, `frame ${position} cannot be decompressed`);
+    position += 1;
+    return plain;
+  };
+  for await (const frame of frames) {
+    started.push(inflate(frame, INFLATE_OPTIONS).catch(() => null));
+    if (started.length > ahead) yield await takeOldest();
+  }
+  while (started.length > 0) yield await takeOldest();
+}
+
+/** The first half of `unseal`: it checks and decrypts the frames, and yields them compressed. */
+export async function* openFrames(
   name: string,
   chunks: AsyncIterable<Uint8Array>,
   keys: readonly Uint8Array[],
@@ -84,9 +119,7 @@ export async function* unseal(
         queue.take(CHECK_BYTES),
       );
       if (payload === null) throw damaged(name, `frame ${position} fails its check`);
-      yield await promisify(inflateRaw)(payload, INFLATE_OPTIONS).catch(() => {
-        throw damaged(name, `frame ${position} cannot be decompressed`);
-      });
+      yield payload;
       position += 1;
       isWhole = word >= LAST;
     }

@@ -1,9 +1,11 @@
 /** Makes a snapshot file of a past state from a chain of backups. It does not change the backups. */
 import { tmpdir } from 'node:os';
-import { packSnapshot, recoveredRevision, type SnapshotChange } from '@understudy/mvcc';
+import { recoveredRevision } from '@understudy/mvcc';
+import { packVersions, surveyVersions } from '@understudy/mvcc/internal';
 import { type Archive, checkKeys, isFaultOfObject } from '../archive/archive.js';
 import { type ListedTimeline, readCatalog } from '../archive/catalog.js';
 import { BackupError } from '../backup-error.js';
+import { verifyContent } from '../format/content.js';
 import type { Backup, Point, Timeline } from '../format/names.js';
 import type { RevisionBump } from '../format/notes.js';
 import { type AuthContent, type Policy, readRecords } from '../format/records.js';
@@ -14,7 +16,6 @@ import { isoTime } from './iso-time.js';
 import { Replay } from './replay.js';
 import { revokedAccess } from './revoked-access.js';
 import { Spool } from './spool.js';
-import { survey } from './survey.js';
 import { settingsWarning, timeWarning } from './uncertainty.js';
 
 export interface RestoreOptions extends RestoreTarget {
@@ -82,14 +83,16 @@ const UNKNOWN_TTL = 60;
 export async function openRestore(archive: Archive, options: RestoreOptions = {}): Promise<Restore> {
   checkKeys(archive);
   checkOptions(options);
-  const listed = await readCatalog(archive, options.signal);
+  const { signal } = options;
+  const listed = await readCatalog(archive, signal);
   const spool = await Spool.open(archive, options.temporaryFolder ?? tmpdir());
   try {
-    const chosen = await fetchChain(archive, listed, spool, options);
-    const { timeline, chain } = chosen;
-    const history = (replay = new Replay(options)) => replayChain(replay, chain, spool, options.signal);
-    const state = new Replay(options);
-    const live = await survey(history(state), Infinity);
+    const chosen = await fetchChain(archive, listed, spool, options, async (fetched) => {
+      const replay = new Replay(options);
+      return { state: replay, live: await surveyVersions(replayChain(replay, fetched, spool, signal), Infinity) };
+    });
+    const { timeline, chain, state, live } = chosen;
+    const history = () => replayChain(new Replay(options, { isChecked: true }), chain, spool, signal);
     const access = await chooseAccess(
       state.access,
       () => newestAccess(archive, listed, chosen, spool, options),
@@ -99,7 +102,7 @@ export async function openRestore(archive: Archive, options: RestoreOptions = {}
     const revision = options.defersRaise ? state.revision : raisedRevision(state.revision, highestRevision, options);
     const keepsHistory = options.bumpRevision === 0;
     const compactRevision = keepsHistory ? state.compactRevision : revision;
-    const { compact } = keepsHistory ? await survey(history(), compactRevision) : live;
+    const { compact, sum } = keepsHistory ? await surveyVersions(history(), compactRevision) : live;
     const { leases, warning: leaseWarning } = leasesOf(state, live.leasesInUse);
     const content = { revision, compactRevision, leases, ...access };
     const doubts = {
@@ -114,7 +117,7 @@ export async function openRestore(archive: Archive, options: RestoreOptions = {}
       ...{ timeline, revision: state.revision, timeMs: state.timeMs, raisedRevision: revision, policy: state.policy },
       ...{ keys: live.keys, leases: content.leases.length, users: access.users.length },
       ...{ authEnabled: access.authEnabled, highestRevision, unknown, warnings },
-      snapshot: () => packSnapshot(content, () => compact(history())),
+      snapshot: () => packVersions(content, compact(history()), sum),
       close: () => spool.close(),
     };
   } catch (error) {
@@ -143,7 +146,7 @@ async function* replayChain(
   chain: readonly Backup[],
   spool: Spool,
   signal: AbortSignal | undefined,
-): AsyncGenerator<readonly SnapshotChange[]> {
+): AsyncGenerator<readonly Uint8Array[]> {
   for (const backup of chain) {
     yield* replay.read(backup, readRecords(backup.name, spool.content(backup, signal)), backup === chain.at(-1));
   }
@@ -176,10 +179,12 @@ async function newestAccess(
   );
   if ((revision ?? timeMs) === undefined && (timeline === undefined || candidates.length === 1)) return null;
   try {
-    const { chain } = await fetchChain(archive, candidates, spool, transfer);
-    const newest = new Replay({});
-    for await (const _changes of replayChain(newest, chain, spool, transfer.signal));
-    return newest.access;
+    const { access } = await fetchChain(archive, candidates, spool, transfer, async (chain) => {
+      const newest = new Replay({});
+      for await (const _versions of replayChain(newest, chain, spool, transfer.signal));
+      return { access: newest.access };
+    });
+    return access;
   } catch (cause) {
     // If the successors of a named timeline compete, no further flag chooses among them.
     const hasRivals = timeline !== undefined && (cause as BackupError).reason === 'branches';
@@ -190,28 +195,56 @@ async function newestAccess(
   }
 }
 
-/** If a backup is damaged or of another history, it looks for another chain to the same target. */
-async function fetchChain(
+/**
+ * Fetches a chain, and has it replayed by `read`, which also verifies its full backup. If a backup is damaged or of
+ * another history, it looks for another chain to the same target.
+ */
+async function fetchChain<Read>(
   { store, keys = [] }: Archive,
   listed: readonly ListedTimeline[],
   spool: Spool,
   options: RestoreOptions,
-): Promise<ChosenChain & { fork: string | null; warnings: string[] }> {
+  read: (chain: readonly Backup[]) => Promise<Read>,
+): Promise<ChosenChain & Read & { fork: string | null; warnings: string[] }> {
   const faults = new Map<string, BackupError>();
   for (;;) {
     const chosen = chooseAround(store.url, listed, options, faults);
     const found = await spool.fetch(chosen.chain, options.onProgress ?? (() => undefined), options.signal);
     for (const [name, fault] of found) faults.set(name, fault);
     if (found.size > 0) continue;
-    const { broken, fork } = await compareHistories(chosen, spool, options.signal);
-    if (broken !== null) {
-      faults.set(...broken);
-      continue;
+    try {
+      const { broken, fork } = await compareHistories(chosen, spool, options.signal);
+      if (broken !== null) {
+        faults.set(...broken);
+        continue;
+      }
+      const result = await read(chosen.chain);
+      const warnings = [...faults.values()].map(({ message }) => `${message}; other backups were used in its place`);
+      const plain = keys.length === 0 ? undefined : chosen.chain.find(({ name }) => spool.unencrypted.has(name));
+      if (plain !== undefined) warnings.push(`${plain.name} is not encrypted, so the key does not prove who wrote it`);
+      return {
+        ...chosen,
+        ...result,
+        fork,
+        warnings: [...(await timelineWarnings(chosen, spool, options)), ...warnings],
+      };
+    } catch (error) {
+      const full = chosen.chain[0] as Backup;
+      const fault = isFaultOfObject(error) ? await faultOfContent(full, spool, options.signal) : null;
+      if (fault === null) throw error;
+      faults.set(full.name, fault);
     }
-    const warnings = [...faults.values()].map(({ message }) => `${message}; other backups were used in its place`);
-    const plain = keys.length === 0 ? undefined : chosen.chain.find(({ name }) => spool.unencrypted.has(name));
-    if (plain !== undefined) warnings.push(`${plain.name} is not encrypted, so the key does not prove who wrote it`);
-    return { ...chosen, fork, warnings: [...(await timelineWarnings(chosen, spool, options)), ...warnings] };
+  }
+}
+
+/** Null if the content is intact. */
+async function faultOfContent(backup: Backup, spool: Spool, signal?: AbortSignal): Promise<BackupError | null> {
+  try {
+    await verifyContent(backup, spool.content(backup, signal));
+    return null;
+  } catch (error) {
+    if (isFaultOfObject(error)) return error;
+    throw error;
   }
 }
 

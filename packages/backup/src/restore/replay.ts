@@ -1,8 +1,8 @@
-/** One pass over a chain, up to the target: it yields the history, and collects the rest of the state. */
+/** One pass over a chain, up to the target: it yields the records of the history's versions, and collects the rest of the state. */
 import { isDeepStrictEqual } from 'node:util';
-import { type SnapshotChange, unpackSnapshot } from '@understudy/mvcc';
+import { encodeVersion, unpackVersions } from '@understudy/mvcc/internal';
 import { damaged } from '../backup-error.js';
-import { awaitSnapshot, snapshotIn } from '../format/content.js';
+import { readingSnapshot, snapshotIn } from '../format/content.js';
 import type { Backup } from '../format/names.js';
 import type { Provenance } from '../format/notes.js';
 import type { AuthContent, BackupRecord, Policy } from '../format/records.js';
@@ -36,6 +36,7 @@ export class Replay {
   /** That of the last changes; null if they have none. */
   provenance: Provenance | null = null;
   readonly #lastRevision: number;
+  readonly #isChecked: boolean;
   /** The backup that is being read is the last of the chain. */
   #isLast = false;
   /** The time of the records that are being read, and the revision that they have reached. */
@@ -48,33 +49,26 @@ export class Replay {
   /** The position of the next change within its revision. */
   #sub = 0;
 
-  constructor({ revision = Infinity, timeMs = Infinity }: RestoreTarget) {
+  /** `isChecked`: an earlier pass has verified the snapshot in the full backup. */
+  constructor({ revision = Infinity, timeMs = Infinity }: RestoreTarget, { isChecked = false } = {}) {
+    this.#isChecked = isChecked;
     this.#lastRevision = revision;
     this.limit = new TimeLimit(timeMs);
   }
 
   /** Call it for each backup of the chain, in order. Throws BackupError `damaged`. */
-  read(
-    backup: Backup,
-    records: AsyncIterable<BackupRecord[]>,
-    isLast: boolean,
-  ): AsyncGenerator<readonly SnapshotChange[]> {
+  read(backup: Backup, records: AsyncIterable<BackupRecord[]>, isLast: boolean): AsyncGenerator<readonly Uint8Array[]> {
     this.#isLast = isLast;
     return backup.kind === 'full' ? this.#readFull(backup, records) : this.#readChanges(backup, records);
   }
 
-  async *#readFull(backup: Backup, records: AsyncIterable<BackupRecord[]>): AsyncGenerator<readonly SnapshotChange[]> {
+  async *#readFull(backup: Backup, records: AsyncIterable<BackupRecord[]>): AsyncGenerator<readonly Uint8Array[]> {
     const onPolicy = (policy: Policy | null): void => {
       this.policy = policy;
     };
-    const { readable, writable } = new TransformStream<readonly SnapshotChange[], readonly SnapshotChange[]>();
-    const writer = writable.getWriter();
-    const unpacking = unpackSnapshot(snapshotIn(records, onPolicy), (changes) => writer.write(changes));
-    // After a failure, the loop below ends, and the `await` after it throws.
-    void unpacking.finally(() => writer.close()).catch(() => undefined);
-    for await (const changes of readable) yield changes.filter(({ modRevision }) => modRevision <= this.#lastRevision);
-    const reading = unpacking.then(({ content }) => content);
-    const { revision, compactRevision, leases, ...access } = await awaitSnapshot(backup, reading);
+    const options = { lastRevision: this.#lastRevision, isChecked: this.#isChecked };
+    const reading = unpackVersions(snapshotIn(records, onPolicy), options);
+    const { revision, compactRevision, leases, ...access } = yield* readingSnapshot(backup, reading);
     this.revision = Math.min(revision, this.#lastRevision);
     this.timeMs = backup.timeMs;
     this.compactRevision = compactRevision;
@@ -87,7 +81,7 @@ export class Replay {
     if (this.revision < revision) for (const { id } of leases) this.lateLeases.add(id);
   }
 
-  async *#readChanges(backup: Backup, batches: AsyncIterable<BackupRecord[]>): AsyncGenerator<SnapshotChange[]> {
+  async *#readChanges(backup: Backup, batches: AsyncIterable<BackupRecord[]>): AsyncGenerator<Uint8Array[]> {
     const known = this.revision;
     this.provenance = null;
     this.#readRevision = known;
@@ -95,7 +89,7 @@ export class Replay {
     if (this.#isLast) for (const [id, ttl] of this.leases) this.attachedLeases.set(id, ttl);
     if (backup.baseIndex === 0) this.leases.clear();
     for await (const records of batches) {
-      const changes: SnapshotChange[] = [];
+      const changes: Uint8Array[] = [];
       for (const record of records) {
         if (record.kind !== 'change') this.#note(backup, record);
         else if (record.change.modRevision > known) this.#apply(backup, record, changes);
@@ -111,7 +105,7 @@ export class Replay {
     this.timeMs = isReached ? timeMs : Math.min(backup.timeMs, timeMs);
   }
 
-  #apply(backup: Backup, { change, leaseTtl }: BackupRecord & { kind: 'change' }, changes: SnapshotChange[]): void {
+  #apply(backup: Backup, { change, leaseTtl }: BackupRecord & { kind: 'change' }, changes: Uint8Array[]): void {
     const { modRevision, lease } = change;
     this.#readRevision = modRevision;
     if (modRevision > this.#lastRevision || !this.limit.admits(this.#stamp, modRevision, this.#isLast)) return;
@@ -123,7 +117,7 @@ export class Replay {
       this.#sub = 0;
     }
     if (lease !== 0n && this.#isLast) this.#attach(lease, leaseTtl);
-    changes.push({ ...change, sub: this.#sub++ });
+    changes.push(encodeVersion({ ...change, sub: this.#sub++ }));
   }
 
   #note(backup: Backup, record: BackupRecord): void {

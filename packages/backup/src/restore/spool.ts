@@ -7,13 +7,13 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Archive, isFaultOfObject } from '../archive/archive.js';
 import { BackupError, damaged } from '../backup-error.js';
-import { verifyContent } from '../format/content.js';
-import { unseal } from '../format/envelope.js';
+import { inflateFrames, openFrames } from '../format/envelope.js';
 import type { Backup } from '../format/names.js';
 import { withRetries } from './with-retries.js';
 
 const DOWNLOADS_AT_ONCE = 8;
-const READ_BYTES = 256 * 1024;
+const READ_BYTES = 1024 * 1024;
+const FRAMES_AHEAD = 4;
 
 export class Spool {
   /** The names of objects that were not encrypted. */
@@ -41,7 +41,7 @@ export class Spool {
 
   /**
    * Copies and checks those that it lacks. Resolves with the faults of the unusable ones, by name. An unknown key or format
-   * is such a fault too: it cannot be told from a damaged header.
+   * is such a fault too: it cannot be told from a damaged header. Of a full backup, it checks only the envelope.
    */
   async fetch(
     backups: readonly Backup[],
@@ -74,7 +74,8 @@ export class Spool {
 
   /** Of a backup that was fetched. */
   content(backup: Backup, signal?: AbortSignal): AsyncIterable<Uint8Array> {
-    return unseal(backup.name, this.#read(backup, signal), this.#archive.keys ?? []);
+    const frames = openFrames(backup.name, this.#read(backup, signal), this.#archive.keys ?? []);
+    return inflateFrames(backup.name, frames, FRAMES_AHEAD);
   }
 
   close(): Promise<void> {
@@ -97,8 +98,8 @@ export class Spool {
         yield chunk;
       }
     }
-    const content = unseal(name, copying(), keys, (id) => id === null && this.unencrypted.add(name));
-    await verifyContent(backup, content);
+    const frames = openFrames(name, copying(), keys, (id) => id === null && this.unencrypted.add(name));
+    for await (const _piece of backup.kind === 'full' ? frames : inflateFrames(name, frames, 0));
     if (copied < bytes) throw damaged(name, `it has less than the ${bytes} bytes that are listed`);
     this.#places.set(name, place);
   }

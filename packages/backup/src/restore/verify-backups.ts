@@ -58,7 +58,7 @@ export async function verifyBackups(archive: Archive, { onProgress, signal }: Ve
     doneBytes += backup.bytes;
     onProgress?.(doneBytes, totalBytes);
   };
-  // A full backup takes memory for its keys, so those are read one by one.
+  // One full backup at a time keeps the event loop busy.
   for (const full of all.filter(({ kind }) => kind === 'full')) await verify(full);
   const changes = all.filter(({ kind }) => kind === 'changes');
   while (changes.length > 0) await Promise.all(changes.splice(0, READS_AT_ONCE).map(verify));
@@ -108,7 +108,7 @@ async function read({ store, keys = [] }: Archive, backup: Backup, history: Hist
   const replay = new Replay({});
   replay.revision = backup.fromRevision;
   const records = readRecords(backup.name, unseal(backup.name, store.get(backup.name, signal), keys));
-  for await (const _changes of replay.read(backup, history.read(backup, records), true));
+  for await (const _versions of replay.read(backup, history.read(backup, records), true));
 }
 
 function sizeOf(backups: readonly Backup[]): number {

@@ -3,14 +3,16 @@ import { crc32c, type StoreRecord } from '@understudy/store';
 import type { AuthRecord, RoleRecord, UserRecord } from '../auth/auth-record.js';
 import { roleRecord, userRecord } from '../auth/foreign-auth.js';
 import { leaseKey, metaKey, namedKey, readUint32, revisionKey } from '../records/record-key.js';
-import { type NamedKind, RecordKind, RunningSum } from '../records/records-sum.js';
+import { type NamedKind, RecordKind, type RecordsSum, RunningSum } from '../records/records-sum.js';
 import { encodeLease, encodeMeta, encodeRow, stateChecksumOf } from '../records/state-record.js';
 import {
   checksumOf,
   encodePut,
   encodeTombstone,
   type KeySource,
+  mainOf,
   putSize,
+  subOf,
   tombstoneSize,
 } from '../records/version-record.js';
 import type { SnapshotChange, SnapshotContent } from './snapshot-content.js';
@@ -31,25 +33,35 @@ export async function* packSnapshot(
   history: () => AsyncIterable<readonly SnapshotChange[]>,
 ): AsyncGenerator<Uint8Array> {
   const sum = new RunningSum();
-  const first = [metaRecord(content, sum), ...leaseRecords(content, sum)];
-  const last = authRecords(content, sum);
   for await (const changes of history()) {
     for (const change of changes) {
       sum.add(RecordKind.revision, change.modRevision, change.sub, checksumOf(encodeVersion(change)));
     }
   }
+  async function* versions(): AsyncGenerator<readonly Uint8Array[]> {
+    for await (const changes of history()) yield changes.map(encodeVersion);
+  }
+  yield* packVersions(content, versions(), sum.value());
+}
+
+/** Like `packSnapshot`, in one pass over the records of the versions, whose sum is known. */
+export function packVersions(
+  content: SnapshotContent,
+  versions: AsyncIterable<readonly Uint8Array[]>,
+  versionsSum: RecordsSum,
+): AsyncGenerator<Uint8Array> {
+  const sum = new RunningSum(versionsSum);
+  const first = [metaRecord(content, sum), ...leaseRecords(content, sum)];
+  const last = authRecords(content, sum);
   async function* records(): AsyncGenerator<readonly StoreRecord[]> {
     yield first.sort(byKey);
-    for await (const changes of history()) {
-      yield changes.map((each) => ({
-        key: revisionKey(ANY_PREFIX, each.modRevision, each.sub),
-        value: encodeVersion(each),
-      }));
+    for await (const values of versions) {
+      yield values.map((value) => ({ key: revisionKey(ANY_PREFIX, mainOf(value), subOf(value)), value }));
     }
     yield last.sort(byKey);
   }
   const origin = { clusterId: NO_ID, memberId: NO_ID, index: 0, term: 0 };
-  yield* writeSnapshot({ ...origin, revision: content.revision, sum: sum.value() }, records());
+  return writeSnapshot({ ...origin, revision: content.revision, sum: sum.value() }, records());
 }
 
 export function encodeVersion(change: SnapshotChange): Buffer {

@@ -4,8 +4,9 @@ import { type AuthRecord, permissionOf, type RoleRecord, type UserRecord } from 
 import { kindOfKey } from '../records/record-key.js';
 import { RecordKind } from '../records/records-sum.js';
 import { decodeLease, decodeMeta, decodeRow, type LeaseRecord } from '../records/state-record.js';
-import { isTombstone, keyValueOf, subOf } from '../records/version-record.js';
+import { isTombstone, keyValueOf, mainOf, subOf } from '../records/version-record.js';
 import type { SnapshotChange, SnapshotContent } from './snapshot-content.js';
+import { ALL_CHECKS, SnapshotParser } from './snapshot-parser.js';
 import { readSnapshot, type SnapshotStatus } from './snapshot-reader.js';
 
 const ANY_PREFIX = 0;
@@ -36,9 +37,28 @@ export async function unpackSnapshot(
       return onChanges(changes);
     },
   });
-  const { compactRevision, leases, auth, users, roles, alarms } = tables;
-  const settings = { authEnabled: auth.enabled, authRevision: auth.revision };
-  return { status, alarms, content: { revision: status.revision, compactRevision, leases, ...settings, users, roles } };
+  return { status, alarms: tables.alarms, content: tables.content(status.revision) };
+}
+
+/**
+ * Yields the records of the versions up to `lastRevision`, and returns the rest of the file. It counts no keys. Throws as
+ * `readSnapshot` rejects. If the caller has read the same bytes before, `isChecked` leaves out their checks.
+ */
+export async function* unpackVersions(
+  chunks: AsyncIterable<Uint8Array>,
+  { lastRevision, isChecked }: { readonly lastRevision: number; readonly isChecked: boolean },
+): AsyncGenerator<readonly Uint8Array[], SnapshotContent> {
+  const parser = new SnapshotParser(ANY_PREFIX, isChecked ? { hash: 'skip', records: false } : ALL_CHECKS);
+  const tables = new Tables();
+  for await (const chunk of chunks) {
+    const versions: Uint8Array[] = [];
+    for (const record of parser.push(chunk)) {
+      if (kindOfKey(record.key) !== RecordKind.revision) tables.add(record);
+      else if (mainOf(record.value) <= lastRevision) versions.push(record.value);
+    }
+    yield versions;
+  }
+  return tables.content(parser.end().revision);
 }
 
 function changeOf(record: Uint8Array): SnapshotChange {
@@ -54,6 +74,11 @@ class Tables {
   readonly leases: LeaseRecord[] = [];
   readonly users: SnapshotContent['users'][number][] = [];
   readonly roles: SnapshotContent['roles'][number][] = [];
+
+  content(revision: number): SnapshotContent {
+    const { compactRevision, leases, auth, users, roles } = this;
+    return { revision, compactRevision, leases, authEnabled: auth.enabled, authRevision: auth.revision, users, roles };
+  }
 
   // The casts are sound: the kind of a record says what its row is.
   add({ key, value }: StoreRecord): void {

@@ -12,6 +12,8 @@ import { CompactionGate } from './compaction-gate.js';
 import { headroomBytes } from './headroom.js';
 import type { IndexFolder } from './index-folder.js';
 
+/** From so many versions on, a member saves its key index. A smaller state is read in about 50 ms. */
+export const INDEXED_RECORDS = 10_000;
 /** Saved again when this share of the records is newer than the index; after a start, at rest or at a stop, a smaller one. */
 const STALE_SHARE = 0.5;
 const STALE_SHARE_AT_REST = 0.05;
@@ -28,6 +30,12 @@ const CHECKED_RECORDS = 256;
 /** Pauses are so many times as long as the work before them, but not longer than the limit. */
 const PAUSES = 4;
 const MAX_PAUSE_MS = 50;
+
+/** Whether a saved index makes the start of this state notably faster. */
+export function isWorthAnIndex(mvcc: Mvcc, minRecords: number): boolean {
+  const { records, bytes } = mvcc.stats();
+  return records >= minRecords || bytes >= MIN_STALE_BYTES;
+}
 
 export class IndexMaintenance {
   readonly #end = new AbortController();
@@ -127,10 +135,10 @@ export class IndexMaintenance {
   }
 
   #isDue(staleShare: number): boolean {
-    const { records, bytes, putBytes, removed } = this.mvcc.stats();
+    const { records, putBytes, removed } = this.mvcc.stats();
     const { exists, isInvalid, isLost, dropLists } = this.folder;
     if (this.#isRequested) return true;
-    if (isInvalid || (!exists && records < this.minRecords && bytes < MIN_STALE_BYTES)) return false;
+    if (isInvalid || (!exists && !isWorthAnIndex(this.mvcc, this.minRecords))) return false;
     if (isLost || dropLists >= MAX_DROP_LISTS) return true;
     if (putBytes - this.#coveredPutBytes >= Math.max(MIN_STALE_BYTES, records * STALE_BYTES_A_RECORD)) return true;
     if (this.#written - this.#covered >= Math.max(1, records * staleShare)) return true;

@@ -12,9 +12,12 @@ const BATCH_BYTES = 2 * 1024 * 1024;
 const BATCH_RECORDS = 4096;
 const NO_RECORDS: readonly StoreRecord[] = [];
 
+/** Turns chunks into records. `end` throws if the stream is incomplete, and may be called more than once. */
+export type SnapshotDecoder = Pick<RecordDecoder, 'push' | 'end'>;
+
 export class ReceivedRecords implements StoreCursor {
   readonly #chunks: AsyncIterator<Uint8Array>;
-  readonly #decoder = new RecordDecoder();
+  readonly #decoder: SnapshotDecoder;
   #lastKey: Uint8Array | undefined;
   // What `skipTo` has received beyond its prefix.
   #unwritten: ReceivedRecord[] = [];
@@ -27,7 +30,9 @@ export class ReceivedRecords implements StoreCursor {
   constructor(
     private readonly store: Pick<ValueStore, 'writeBorrowed'>,
     chunks: AsyncIterable<Uint8Array>,
+    decoder: SnapshotDecoder = new RecordDecoder(),
   ) {
+    this.#decoder = decoder;
     this.#chunks = chunks[Symbol.asyncIterator]();
   }
 

@@ -8,7 +8,7 @@ import type { SnapshotMeta } from '@understudy/raft-core';
 import type { Disk } from '@understudy/store';
 import { closeStore } from '../store/store-calls.js';
 import { APPLIED_KEY } from './applied-record.js';
-import { ReceivedRecords } from './received-records.js';
+import { ReceivedRecords, type SnapshotDecoder } from './received-records.js';
 import { SnapshotStreamError } from './snapshot-stream.js';
 import {
   loadStateDatabase,
@@ -24,7 +24,10 @@ export interface ReceivedSnapshot {
   readonly database: StateDatabase;
 }
 
-/** Resolves when the database is durable. If it rejects, the database is closed. The chunks must not change later. */
+/**
+ * Resolves when the database is durable. If it rejects, the database is closed. The chunks must not change later.
+ * Without a `decoder`, they are the stream of a peer.
+ */
 export async function receiveSnapshot(
   disk: Disk,
   directory: string,
@@ -32,9 +35,10 @@ export async function receiveSnapshot(
   chunks: AsyncIterable<Uint8Array>,
   options: MvccOptions,
   events: StateEvents,
+  decoder?: SnapshotDecoder,
 ): Promise<ReceivedSnapshot> {
   const store = await openStateStore(disk, directory);
-  const records = new ReceivedRecords(store, chunks);
+  const records = new ReceivedRecords(store, chunks, decoder);
   try {
     await records.skipTo(MVCC_PREFIX);
     const applied = store.getSync(APPLIED_KEY);

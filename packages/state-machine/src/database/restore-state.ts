@@ -1,25 +1,26 @@
 /**
- * Fills an empty state database from a snapshot file, for the first members of a new cluster. The keys are those of the
- * file; the members are new. An only member raises the revision here, and several leave that to their first leader.
+ * Fills an empty state database from a snapshot file, for the first members of a new cluster. It receives the file as a
+ * learner receives a snapshot, and then adds what the file lacks: the members, and a raised revision. An only member
+ * raises the revision here, and several leave that to their first leader.
  */
 
-import { type MemberRecord, MemberTable } from '@understudy/cluster/internal/tables';
-import {
-  type RevisionRaise,
-  raiseRevision,
-  readSnapshot,
-  recoveredRevision,
-  type SnapshotStatus,
-} from '@understudy/mvcc';
+import type { MemberRecord } from '@understudy/cluster/internal/tables';
+import { type Damage, type RevisionRaise, recoveredRevision, type SnapshotStatus } from '@understudy/mvcc';
+import { damagedSnapshot } from '@understudy/mvcc/internal';
 import type { SnapshotMeta } from '@understudy/raft-core';
-import { openLevelStore, type Store, type StoreWrite } from '@understudy/store';
+import { systemDisk } from '@understudy/store';
 import { BACKUPS_SINCE } from '../commands/backups.js';
 import { RESTORED_REVISION_SINCE } from '../commands/restored-revision.js';
-import { closeStore, writeBatch } from '../store/store-calls.js';
-import { LadderTable } from '../tables/ladder-table.js';
-import { RunningTableSum } from '../tables/table-sum.js';
-import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
-import { MVCC_PREFIX, openStateDatabase } from './state-database.js';
+import { closeStore, emptyStoreLog } from '../store/store-calls.js';
+import type { LadderTable } from '../tables/ladder-table.js';
+import { headroomBytes } from './headroom.js';
+import { IndexFolder } from './index-folder.js';
+import { INDEXED_RECORDS, isWorthAnIndex } from './index-maintenance.js';
+import { receiveSnapshot } from './received-snapshot.js';
+import { NOTHING_APPLIED, SnapshotFileDecoder } from './snapshot-file-decoder.js';
+import { SnapshotStreamError } from './snapshot-stream.js';
+import { StateDamageError, type StateDatabase } from './state-database.js';
+import { flushDatabase } from './state-flush.js';
 
 export interface RestoreStateOptions extends RevisionRaise {
   /** False: the hash at the end of the file is not checked. */
@@ -64,52 +65,63 @@ export async function restoreState<First extends FirstState>(
   options: RestoreStateOptions,
   firstState: (status: SnapshotStatus) => First,
 ): Promise<RestoredState<First>> {
-  const store = await openLevelStore(directory);
-  const restored = await fill(store, chunks, options, firstState).finally(() => closeStore(store));
-  // Opening checks every record, and makes earlier unsynced batches durable.
-  const checked = await openStateDatabase(directory, {}, NO_EVENTS);
-  await closeStore(checked.store);
-  return restored;
+  const file = new SnapshotFileDecoder(options.checkHash);
+  const { database } = await receiveSnapshot(systemDisk, directory, NOTHING_APPLIED, chunks, {}, NO_EVENTS, file).catch(
+    blameFile,
+  );
+  const { ladder, members, mvcc, store } = database;
+  try {
+    const { keys, leases } = mvcc.stats();
+    const status = { ...file.end(), keys, leases };
+    if (mvcc.revision !== status.revision)
+      throw damagedSnapshot(`it is of revision ${mvcc.revision}, not ${status.revision}`);
+    const first = firstState(status);
+    for (const member of first.members) members.put(member);
+    raiseRevision(database, options, first.members.length);
+    const { inherited } = options;
+    if (inherited !== undefined)
+      inherit(ladder, inherited, { from: inherited.bump?.from ?? status.revision, to: mvcc.revision });
+    await flushDatabase(database, first.meta);
+    await saveIndex(database, directory);
+    const pendingSince = ladder.pendingRaise === null ? null : RESTORED_REVISION_SINCE;
+    return { status, revision: mvcc.revision, pendingSince, first };
+  } finally {
+    await closeStore(store);
+  }
 }
 
-async function fill<First extends FirstState>(
-  store: Store,
-  chunks: AsyncIterable<Uint8Array>,
-  { checkHash, inherited, bumpRevision, highestRevision }: RestoreStateOptions,
-  firstState: (status: SnapshotStatus) => First,
-): Promise<RestoredState<First>> {
-  const records: Parameters<typeof readSnapshot>[2] = {
-    records: (list) =>
-      writeBatch(
-        store,
-        list.map((record) => ({ type: 'put' as const, ...record })),
-        false,
-      ),
-  };
-  const status = await readSnapshot(chunks, MVCC_PREFIX, records, { checkHash });
-  const first = firstState(status);
-  const table = new MemberTable();
-  for (const member of first.members) table.put(member);
+function blameFile(error: Error): never {
+  if (error instanceof SnapshotStreamError) throw damagedSnapshot(error.message, error);
+  if (error instanceof StateDamageError) throw damagedSnapshot(((error.cause ?? error) as Damage).message, error);
+  throw error;
+}
+
+function raiseRevision(
+  { ladder, mvcc }: StateDatabase,
+  { bumpRevision, highestRevision }: RevisionRaise,
+  members: number,
+): void {
   const raise = { bumpRevision, highestRevision };
   // Also if the leader decides: it must not be asked for a revision that is out of range.
-  const by = recoveredRevision(status.revision, raise, Date.now()) - status.revision;
-  const isPending = by > 0 && first.members.length > 1;
-  const raised = by === 0 || isPending ? null : raiseRevision(store, MVCC_PREFIX, status.sum, by);
-  const { sum: recordsSum, revision } = raised ?? status;
-  const ladder = new LadderTable();
-  if (inherited !== undefined)
-    inherit(ladder, inherited, { from: inherited.bump?.from ?? status.revision, to: revision });
-  if (isPending) {
+  const revision = recoveredRevision(mvcc.revision, raise, Date.now());
+  if (revision === mvcc.revision) return;
+  if (members > 1) {
     ladder.raiseVersion(RESTORED_REVISION_SINCE);
     ladder.setPendingRaise(raise);
+  } else {
+    mvcc.copy.raiseRevision(revision);
+    mvcc.compact(revision);
   }
-  const rows = [...table.takeWrites(), ...ladder.takeWrites()];
-  const sum = new RunningTableSum();
-  sum.apply(rows);
-  const applied = encodeAppliedRecord({ ...first.meta, recordsSum, tablesSum: sum.value() });
-  const last: StoreWrite[] = raised === null ? rows : [...rows, raised.write];
-  await writeBatch(store, [...last, { type: 'put', key: APPLIED_KEY, value: applied }], true);
-  return { status, revision, pendingSince: isPending ? RESTORED_REVISION_SINCE : null, first };
+}
+
+/** Spares the first start the records, and LevelDB's log. If the disk is too full for that, the start only takes longer. */
+async function saveIndex({ mvcc, store }: StateDatabase, directory: string): Promise<void> {
+  if (!isWorthAnIndex(mvcc, INDEXED_RECORDS)) return;
+  const { bytes, keys } = mvcc.stats();
+  const folder = new IndexFolder(systemDisk, directory);
+  const saving = folder.save(mvcc, () => Promise.resolve(), headroomBytes(bytes, keys));
+  await Promise.allSettled([saving, emptyStoreLog(store)]);
+  await folder.close();
 }
 
 function inherit(

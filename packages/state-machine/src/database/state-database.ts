@@ -154,5 +154,6 @@ async function openMvcc(
   if (outcome.ok) return outcome.mvcc;
   const { key, ...damage } = outcome.damage;
   const file = key === undefined ? undefined : deps.store.fileOf(Buffer.from(key, 'hex'));
-  throw new StateDamageError(`the state in ${directory} is damaged: ${JSON.stringify({ ...damage, file })}`);
+  const text = `the state in ${directory} is damaged: ${JSON.stringify({ ...damage, file })}`;
+  throw new StateDamageError(text, { cause: outcome.damage });
 }

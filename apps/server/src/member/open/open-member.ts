@@ -15,6 +15,7 @@ import { OutvotedState } from '@understudy/data-dir/internal';
 import type { RaftNode, RaftNodeOptions } from '@understudy/raft-node';
 import { closeWith, pathOf, rawHttpResponse } from '@understudy/rpc-server';
 import { type ApplyResult, type ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import { INDEXED_RECORDS } from '@understudy/state-machine/internal';
 import type { Disk } from '@understudy/store';
 import type { WalLevel, WalLevelDeps, WalLevelOptions } from '@understudy/wal-level';
 import { bootstrapFromBackup } from '../../bootstrap/sources/backup.js';
@@ -64,9 +65,6 @@ const LOG_READ_CACHE_BYTES = 2 * 1024 * 1024;
 
 /** A peer that restarts with its app is reported as unreachable only after this time. */
 const APP_RESTART_MS = 60_000;
-
-/** A smaller state is read in about 50 ms. */
-const INDEXED_RECORDS = 10_000;
 
 /** The most that reads make the cache of values grow to, and the same as a share of the limit for the state. */
 const MAX_CACHE_BYTES = 128 * 1024 * 1024;

@@ -1,0 +1,6 @@
+/** For Understudy's own packages. It may change in any release. */
+export { encodeVersion, packVersions } from '../snapshot/pack-snapshot.js';
+export { damaged as damagedSnapshot } from '../snapshot/record-verifier.js';
+export { type ParsedSnapshot, SnapshotParser } from '../snapshot/snapshot-parser.js';
+export { surveyVersions } from '../snapshot/survey-versions.js';
+export { unpackVersions } from '../snapshot/unpack-snapshot.js';
