@@ -12,6 +12,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { chartOf } from './chart.js';
 import { type Figures, linesOf, readFigures, saveFigures, worseLines } from './committed-figures.js';
 import { Comparison } from './comparison.js';
+import { ctlGets } from './ctl.js';
 import { largeDeletion } from './deletion.js';
 import { failovers } from './failover.js';
 import { benchDistance } from './forward/distance.js';
@@ -35,6 +36,7 @@ import { benchReaders } from './readers.js';
 import { benchReplacement } from './replacement.js';
 import { benchRequestCounts } from './request-counts.js';
 import { bytesWritten, restartAfterStop, restartsAfterKill } from './restart.js';
+import { benchRestore, RESTORED_DATA, type RestoredSize } from './restore.js';
 import { benchScrubber } from './scrubber.js';
 import { HUGE } from './server-flags.js';
 import {
@@ -82,7 +84,7 @@ const COMPARED_UNDER_GO = [
   'list-flood',
 ] as const;
 const NEED_GO = [...COMPARED_UNDER_GO, 'counts', 'offload'] as const;
-const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'kubernetes', 'idle', 'memory', 'learner'] as const;
+const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'kubernetes', 'idle', 'memory', 'learner', 'restore', 'ctl'] as const;
 const SCENARIOS = [
   ...COMPARED,
   'engines',
@@ -139,6 +141,8 @@ Scenarios under a Node client:
   idle        processor time and memory at rest
   memory      memory after puts
   learner     a learner's copy under load
+  restore     "snapshot restore" and "backup restore" of one member, with its first start; takes --runs and --percent
+  ctl         the CPU time of "ctl get"; takes --runs and --percent
   standbys    what standbys cost the leader; TESTED_SERVER=CHECKOUT/dist/understudy.js runs the voters of another build
   readers     what watchers cost the voters, when they are on the voters and when they are on two readers
   growth      costs by the number of keys, voters and watchers (the watchers need Go)
@@ -172,6 +176,11 @@ const command = new Command('bench')
   .option('--learner-megabytes <count>', 'learner: what it has to copy', count, 500)
   .option('--learner-runs <count>', 'learner: copies, each on a cluster of its own', count, 5)
   .option('--learner-load <count>', 'learner: puts a second meanwhile', count, 1000)
+  .addOption(
+    new Option('--restore-sizes <sizes...>', 'restore: a million values of 256 bytes, or 170,000 of 3 kB')
+      .choices(Object.keys(RESTORED_DATA))
+      .default(Object.keys(RESTORED_DATA)),
+  )
   .option('--standbys <count>', 'standbys: how many', count, 100)
   .option('--standby-seconds <seconds>', 'standbys: how long the leader is watched', count, 60)
   .option('--watchers <count>', 'readers: watchers of one key, each with its own connection', count, 1000)
@@ -202,6 +211,7 @@ const options = command.parse().opts<{
   learnerMegabytes: number;
   learnerRuns: number;
   learnerLoad: number;
+  restoreSizes: readonly RestoredSize[];
   standbys: number;
   standbySeconds: number;
   watchers: number;
@@ -294,6 +304,8 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
       beforeSeconds: 10,
       etcd,
     }),
+  restore: (comparison) => benchRestore(comparison, { ...pairs, sides: servers }, options.restoreSizes),
+  ctl: (comparison) => inPairs(comparison, serversWith({ voters: 1 }), [ctlGets]),
   standbys: () => benchStandbys({ count: options.standbys, seconds: options.standbySeconds }),
   readers: () => benchReaders({ watchers: options.watchers, seconds: options.watcherSeconds }),
   growth: () =>
