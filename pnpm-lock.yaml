@@ -230,6 +230,9 @@ importers:
       '@understudy/backup':
         specifier: workspace:*
         version: link:../../packages/backup
+      '@understudy/code-cache':
+        specifier: workspace:*
+        version: link:../../packages/code-cache
       '@understudy/data-dir':
         specifier: workspace:*
         version: link:../../packages/data-dir
@@ -339,6 +342,9 @@ importers:
       '@understudy/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@understudy/code-cache':
+        specifier: workspace:*
+        version: link:../../packages/code-cache
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
@@ -477,6 +483,8 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
+
+  packages/code-cache: {}
 
   packages/data-dir:
     dependencies:

@@ -2,7 +2,16 @@
 // both commands. The root is what a project gets that depends on this repository by its git URL, and what the tests run.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { copies, dualLibrary, modules, page, script, scriptAlone, writeBundles } from './bundle/recipe.mjs';
+import {
+  copies,
+  dualLibrary,
+  modules,
+  page,
+  script,
+  scriptAlone,
+  splitScript,
+  writeBundles,
+} from './bundle/recipe.mjs';
 import { manifestOf } from './bundle/workspace-sources.mjs';
 import { ROOT } from './src/root.mjs';
 
@@ -24,13 +33,19 @@ const consolePage = () => page('apps/console/src', 'console');
 /** `ctl service install` looks for this folder beside its own code. */
 const systemdFiles = () => copies('deploy/systemd', 'systemd');
 
+/** `ctl` as a program, like the server. Every command reads YAML if there is a cluster folder. */
+const ctlProgram = (launcher) => [
+  modules(launcher, NATIVE),
+  splitScript({ name: 'ctl', entry: 'apps/ctl/src/main.ts', frequent: ['packages/data-dir/src/yaml-file.ts'] }, NATIVE),
+  systemdFiles(),
+];
+
 const PACKAGES = {
   async root() {
     await writeBundles(join(ROOT, 'dist'), [
       ...serverProgram({ understudy: 'apps/server/bin/understudy.js' }),
-      modules({ understudyctl: 'apps/ctl/bin/understudyctl.js' }, NATIVE),
+      ...ctlProgram({ understudyctl: 'apps/ctl/bin/understudyctl.js' }),
       consolePage(),
-      systemdFiles(),
     ]);
   },
   async server() {
@@ -42,8 +57,9 @@ const PACKAGES = {
     await writeBundles(join(ROOT, 'apps/server/dist/program'), serverProgram({ launch: 'apps/server/src/launch.ts' }));
   },
   async ctl() {
-    const entries = { index: 'apps/ctl/src/index.ts', main: 'apps/ctl/src/main.ts' };
-    await writeBundles(join(ROOT, 'apps/ctl/dist'), [modules(entries, dependenciesOf('apps/ctl')), systemdFiles()]);
+    const library = { index: 'apps/ctl/src/index.ts' };
+    await writeBundles(join(ROOT, 'apps/ctl/dist'), [modules(library, dependenciesOf('apps/ctl')), systemdFiles()]);
+    await writeBundles(join(ROOT, 'apps/ctl/dist/program'), ctlProgram({ launch: 'apps/ctl/src/launch.ts' }));
   },
   async embedded() {
     const home = 'packages/embedded';

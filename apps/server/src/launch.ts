@@ -1,9 +1,9 @@
 /** The executable: sets V8's flags, loads the bundled server with its compiled code, and runs it. */
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
+import { codeCacheFolder, loadWithCodeCache } from '@understudy/code-cache';
 import type * as Program from './main.js';
 import { loadBuiltinModules } from './process/builtin-modules.js';
-import { codeCacheFolder, loadWithCodeCache } from './process/code-cache.js';
 import { limitGarbage } from './process/garbage-limit.js';
 import { heapFlags } from './process/heap-settings.js';
 import { memoryLimitOf, processMemory } from './process/memory-limit.js';

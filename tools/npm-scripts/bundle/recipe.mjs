@@ -8,13 +8,14 @@ import { licenceNotices, NOTICES_FILE } from './licence-notices.mjs';
 import { lineMap } from './line-map.mjs';
 import { onDemandLibraries } from './on-demand.mjs';
 import { removeFiles } from './remove-files.mjs';
+import { scriptHalves } from './script-halves.mjs';
 import { workspaceSources } from './workspace-sources.mjs';
 
 /** For CommonJS libraries that load Node's modules. */
 const REQUIRE = "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);";
 const IMPORT_META_URL = "const importMetaUrl = require('node:url').pathToFileURL(__filename).href;";
 
-/** One CommonJS file, since V8 can save the compiled code of a script at any time: apps/server/src/process/code-cache.ts. */
+/** One CommonJS file, since V8 can save the compiled code of a script at any time: packages/code-cache. */
 const SCRIPT = {
   format: 'cjs',
   outExtension: { '.js': '.cjs' },
@@ -62,6 +63,18 @@ export async function script(entryPoints, external) {
 /** Like `script`, for a program that never loads those libraries. */
 export async function scriptAlone(entryPoints, external) {
   return [await compile(external, { ...SCRIPT, entryPoints, plugins: [onDemandLibraries(external).first] })];
+}
+
+/**
+ * The script `name`, and beside it all that it loads on demand, except the sources in `frequent`. Unlike with `script`,
+ * that includes its own modules. It has no source map. Paths are from the root.
+ */
+export async function splitScript({ name, entry, frequent }, external) {
+  const split = await compile(external, { entryPoints: { [name]: entry }, format: 'esm', splitting: true });
+  const halves = scriptHalves(split, { name, entry, frequent });
+  const results = await Promise.all(halves.map((half) => compile([], { ...SCRIPT, sourcemap: false, ...half })));
+  // The first build knows the libraries, for their licences.
+  return [{ metafile: split.metafile, outputFiles: results.flatMap(({ outputFiles }) => outputFiles) }];
 }
 
 /**

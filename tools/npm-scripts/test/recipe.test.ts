@@ -1,10 +1,11 @@
 // Bundles a small program with libraries of its own, and runs it.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { script, writeBundles } from '../bundle/recipe.mjs';
+import { script, splitScript, writeBundles } from '../bundle/recipe.mjs';
+import { ROOT } from '../src/root.mjs';
 
 let folder: string;
 beforeEach(() => {
@@ -50,6 +51,34 @@ it('a script loads a module of Node or a dependency on demand without the import
   );
   expect(bundled('main.cjs')).not.toContain('import(');
   expect(output()).toBe('found\n');
+});
+
+it('a split script has its rare modules in a second file, and both share their classes', async () => {
+  library('rarely', `export default 'rare marker';`);
+  write('error.js', 'export class Failure extends Error {}');
+  write('often.js', `export const word = 'often';`);
+  write(
+    'rare.js',
+    `import word from 'rarely'; import { Failure } from './error.js'; export default new Failure(word);`,
+  );
+  write(
+    'main.js',
+    `import { Failure } from './error.js';
+    export const often = async () => (await import('./often.js')).word;
+    export const rare = async () => (await import('./rare.js')).default instanceof Failure;`,
+  );
+  const fromRoot = (file: string): string => relative(ROOT, join(realpathSync(folder), file)).replaceAll(sep, '/');
+  const program = { name: 'main', entry: fromRoot('main.js'), frequent: [fromRoot('often.js')] };
+  await writeBundles(join(folder, 'dist'), [splitScript(program, [])]);
+  const call = (name: string): string => {
+    const code = `require('./main.cjs').${name}().then((result) => console.log(String(result)))`;
+    return execFileSync(process.execPath, ['-e', code], { cwd: join(folder, 'dist'), encoding: 'utf8' });
+  };
+  expect(bundled('main.cjs')).not.toContain('rare marker');
+  expect(bundled('THIRD-PARTY-NOTICES.txt')).toContain('terms of rarely');
+  expect(call('rare')).toBe('true\n');
+  rmSync(join(folder, 'dist/main-on-demand.cjs'));
+  expect(call('often')).toBe('often\n');
 });
 
 it('the notices have the licence of each library in a bundle, and of no other', async () => {

@@ -1,12 +1,9 @@
-// The tool as a process of its own: the built one, if `npm test` names it, or its sources.
+// The tool as a process of its own: the one that `npm test` names, or that of this package.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const CTL =
-  process.env['TESTED_CTL'] === undefined
-    ? ['--conditions=@understudy/source', '--import', 'tsx', 'apps/ctl/src/main.ts']
-    : [process.env['TESTED_CTL']];
+const CTL = process.env['TESTED_CTL'] ?? fileURLToPath(new URL('../../bin/understudyctl.js', import.meta.url));
 const START_MS = 30_000;
 
 export interface Ended {
@@ -39,16 +36,16 @@ export function runProgram(
 
 /** Runs the tool to its end. */
 export function runCtl(args: readonly string[], env?: NodeJS.ProcessEnv): Promise<Ended> {
-  return runProgram(process.execPath, [...CTL, ...args], env);
+  return runProgram(process.execPath, [CTL, ...args], env);
 }
 
 /** Starts the tool on a terminal of its own. The result's stdin is the keyboard, and its stdout is the screen. */
 export function startCtlOnTerminal(args: readonly string[]): ChildProcess {
-  const line = [process.execPath, ...CTL, ...args].map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
+  const line = [process.execPath, CTL, ...args].map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
   return spawn('script', ['--quiet', '--return', '--command', `exec ${line}`, '/dev/null'], { cwd: root });
 }
 
 /** Starts the tool and leaves it running. */
 export function startCtl(args: readonly string[]): ChildProcess {
-  return spawn(process.execPath, [...CTL, ...args], { cwd: root });
+  return spawn(process.execPath, [CTL, ...args], { cwd: root });
 }

@@ -70,20 +70,26 @@ function readSource(filename: string): Source {
 function makePrivateFolder(folder: string): boolean {
   try {
     fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const { mode, uid } = fs.lstatSync(folder);
-    // Windows has no such owners and modes, and a temporary folder for each user.
-    return process.geteuid === undefined || (uid === process.geteuid() && (mode & OPEN_TO_OTHERS) === 0);
+    return isPrivate(fs.lstatSync(folder));
   } catch {
     return false;
   }
 }
 
-/** Null if the file is missing, damaged, or for another source. */
+function isPrivate({ mode, uid }: fs.Stats): boolean {
+  // Windows has no such owners and modes, and a temporary folder for each user.
+  return process.geteuid === undefined || (uid === process.geteuid() && (mode & OPEN_TO_OTHERS) === 0);
+}
+
+/**
+ * Null if the file is missing, damaged, not private, or for another source. The check of the folder is not enough: whoever
+ * may write to its parent can replace it at any time.
+ */
 function loadCode(cache: string, source: Source): Script | null {
   try {
-    return withFileBytes(cache, (saved) => {
+    return withFileBytes(cache, (saved, stats) => {
       const cachedData = saved.subarray(HEADER_BYTES);
-      const fits = headerOf(source, cachedData).equals(saved.subarray(0, HEADER_BYTES));
+      const fits = isPrivate(stats) && headerOf(source, cachedData).equals(saved.subarray(0, HEADER_BYTES));
       return fits ? new Script(source.text, { filename: source.filename, cachedData }) : null;
     });
   } catch {
@@ -91,10 +97,14 @@ function loadCode(cache: string, source: Source): Script | null {
   }
 }
 
-/** Writes in place: if two processes write at once, or one is killed, the checksum is wrong, and a later start writes it again. */
+/**
+ * Makes a new file, and so follows no link. Of processes that write at once, one succeeds. If a process reads the file
+ * meanwhile, or the writer is killed, the checksum is wrong, and the file is written again.
+ */
 function writeCode(cache: string, source: Source, code: Buffer): void {
-  // An error means that the disk is full or read-only.
-  fs.writeFile(cache, Buffer.concat([headerOf(source, code), code]), () => undefined);
+  const bytes = Buffer.concat([headerOf(source, code), code]);
+  // An error means that another process was faster, or that the disk is full or read-only.
+  fs.unlink(cache, () => fs.writeFile(cache, bytes, { flag: 'wx', mode: 0o600 }, () => undefined));
 }
 
 function headerOf(source: Source, code: Buffer): Buffer {

@@ -1,5 +1,5 @@
 /// <reference lib="es2024.arraybuffer" />
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
 
 /**
  * Reads a file into memory that returns to the system when `use` ends.
@@ -7,10 +7,11 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
  * The memory of `readFileSync` is from malloc. Once glibc has freed a large block, it keeps up to twice that size of
  * unused memory for each thread. A resizable buffer has pages of its own.
  */
-export function withFileBytes<Result>(path: string, use: (bytes: Buffer) => Result): Result {
+export function withFileBytes<Result>(path: string, use: (bytes: Buffer, stats: Stats) => Result): Result {
   const file = openSync(path, 'r');
   try {
-    const { size } = fstatSync(file);
+    const stats = fstatSync(file);
+    const { size } = stats;
     const memory = new ArrayBuffer(size, { maxByteLength: size });
     const bytes = Buffer.from(memory, 0, size);
     for (let at = 0; at < size;) {
@@ -18,7 +19,7 @@ export function withFileBytes<Result>(path: string, use: (bytes: Buffer) => Resu
       if (count === 0) throw new Error(`${path} became shorter while it was read`);
       at += count;
     }
-    const result = use(bytes);
+    const result = use(bytes, stats);
     memory.resize(0);
     return result;
   } finally {

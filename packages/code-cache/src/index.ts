@@ -1,0 +1,1 @@
+export { codeCacheFolder, loadWithCodeCache } from './code-cache.js';
