@@ -4,22 +4,15 @@
  * would make such a loss look like a healthy store.
  */
 import { Level } from 'level';
+import { LevelCursor } from './level-cursor.js';
 import { toStoreError } from './level-errors.js';
 import { findLevelFault, findManifestFault } from './level-files/verify.js';
 import { type LevelStoreOptions, type ResolvedLevelStoreOptions, resolveLevelStoreOptions } from './level-options.js';
+import { countNativeGarbage } from './native-garbage.js';
 import { noteOwnLock, refuseOwnLock } from './own-locks.js';
 import { endOfPiece } from './range-piece.js';
 import { demandRoom, pieceBytes } from './rewrite-room.js';
-import type {
-  Done,
-  Store,
-  StoreBatch,
-  StoreCursor,
-  StoreRange,
-  StoreRecord,
-  StoreSnapshot,
-  StoreWrite,
-} from './store.js';
+import type { Done, Store, StoreBatch, StoreCursor, StoreRange, StoreSnapshot, StoreWrite } from './store.js';
 import { StoreError } from './store-error.js';
 import { afterDriveFlush } from './sync.js';
 
@@ -33,7 +26,6 @@ const BEHIND_ALL = new Uint8Array(64).fill(0xff);
 const RECORD_BYTES = 16;
 /** A shorter list gains little from a chained batch, and may have large values, whose memory that would keep. */
 const MIN_CHAINED_WRITES = 128;
-const NO_RECORDS: readonly StoreRecord[] = Object.freeze([]);
 
 /**
  * The public `batch` copies every write into a new object with all options spread into it, which costs six times as
@@ -213,17 +205,23 @@ export class LevelStore implements Store {
   startBatch(): StoreBatch {
     this.#assertOpen('batch');
     const batch = this.#level.batch();
+    let bytes = 0;
     return {
       add: (writes) => {
         this.#assertOpen('batch');
         addTo(batch, writes);
+        for (const write of writes) bytes += write.key.length + (write.type === 'put' ? write.value.length : 0);
       },
       write: (options, done) => {
         const doing = `batch of ${batch.length} writes to ${this.#directory}`;
         const work = this.#closed
           ? Promise.reject(this.#closedError('batch'))
           : this.#follow(this.#lastBatch.then(() => afterDriveFlush(batch.write(options), options, this.#directory)));
-        settle(work, doing, done);
+        settle(
+          work.finally(() => countNativeGarbage(batch, bytes)),
+          doing,
+          done,
+        );
       },
     };
   }
@@ -309,34 +307,6 @@ export class LevelStore implements Store {
 
   #closedError(what: string): StoreError {
     return new StoreError('closed', `${what} on the closed store ${this.#directory}`);
-  }
-}
-
-class LevelCursor implements StoreCursor {
-  readonly #iterator: Iterator;
-  readonly #directory: string;
-
-  constructor(
-    iterator: Iterator,
-    directory: string,
-    readonly close: () => void,
-  ) {
-    this.#iterator = iterator;
-    this.#directory = directory;
-  }
-
-  next(maxRecords: number, done: (error: Error | null, records: readonly StoreRecord[]) => void): void {
-    this.#iterator.nextv(maxRecords).then(
-      (entries) => {
-        const records = new Array<StoreRecord>(entries.length);
-        for (let i = 0; i < entries.length; i++) {
-          const entry = entries[i] as [Uint8Array, Uint8Array];
-          records[i] = { key: entry[0], value: entry[1] };
-        }
-        done(null, records);
-      },
-      (error: unknown) => done(toStoreError(error, `read from ${this.#directory}`), NO_RECORDS),
-    );
   }
 }
 
