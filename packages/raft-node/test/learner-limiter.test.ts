@@ -76,22 +76,28 @@ const meanOf = (rates: readonly number[]): number => rates.reduce((sum, rate) =>
 describe('the rate of learners', () => {
   test('begins at the highest, also if it was lowered for the previous learner', () => {
     const leader = new Leader().feedAfter(5);
-    expect(leader.ticks(2, () => 20)).toEqual([MOST / 2, MOST / 4]);
+    expect(leader.ticks(2, () => 30)).toEqual([MOST / 2, MOST / 4]);
     leader.feeding = false;
     expect(leader.ticks(1, () => 5)).toEqual([MOST]);
   });
 
   test('rises from a quarter to the highest in two seconds if commits are as fast as usual', () => {
     const leader = new Leader().feedAfter(5);
-    expect(leader.ticks(2, () => 20).at(-1)).toBe(MOST / 4);
+    expect(leader.ticks(2, () => 30).at(-1)).toBe(MOST / 4);
     expect(leader.ticks(20, () => 5).at(-1)).toBe(MOST);
   });
 
   test('is as high as commits allow that may take twice as long as usual', () => {
-    // Each 4 MB/s cost a millisecond, beside the eight that a commit takes anyhow.
-    const rates = new Leader().feedAfter(8).ticks(500, (rate) => 8 + rate / 4_000_000);
+    // Each 2 MB/s cost a millisecond, beside the 16 that a commit takes anyhow.
+    const rates = new Leader().feedAfter(16).ticks(500, (rate) => 16 + rate / 2_000_000);
     expect(meanOf(rates.slice(-200))).toBeGreaterThan(20_000_000);
     expect(meanOf(rates.slice(-200))).toBeLessThan(32_000_000);
+  });
+
+  test('is not lowered by commits under a quarter of a tick, however fast they usually are', () => {
+    const leader = new Leader().feedAfter(1);
+    expect(Math.min(...leader.ticks(20, () => TICK_MS / 4 - 1))).toBe(MOST);
+    expect(leader.ticks(1, () => TICK_MS / 4)).toEqual([MOST / 2]);
   });
 
   test.each([5, 10])('is not held down by one slow commit in %i', (every) => {
@@ -100,7 +106,7 @@ describe('the rate of learners', () => {
   });
 
   test('recovers if commits have become slow for another reason', () => {
-    const rates = new Leader().feedAfter(5).ticks(300, () => 20);
+    const rates = new Leader().feedAfter(5).ticks(300, () => 30);
     expect(Math.min(...rates)).toBe(LEAST);
     expect(rates.at(-1)).toBe(MOST);
   });

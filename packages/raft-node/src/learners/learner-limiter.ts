@@ -1,8 +1,9 @@
 /**
  * Limits the total rate of snapshots and entries to all learners, so that writes keep their latency. At each tick the
- * leader compares its slowest commit with the usual latency. If it took more than twice as long, the rate is halved;
- * otherwise it rises by a tenth. The usual latency is measured while learners are sent nothing, or too little to have an
- * effect. Commits that are slow now and then belong to it: it rises fast and falls slowly.
+ * leader compares its slowest commit with the usual latency. If it took more than twice as long, and at least a quarter
+ * of a tick, the rate is halved; otherwise it rises by a tenth. The usual latency is measured while learners are sent
+ * nothing, or too little to have an effect. Commits that are slow now and then belong to it: it rises fast and falls
+ * slowly.
  *
  * Only entries that are committed before they are sent count, so a learner that keeps up is not limited. Voters are
  * never limited.
@@ -29,6 +30,8 @@ export interface LearnerLimiterDeps {
 }
 
 const TOLERATED = 2;
+/** A commit within this part of a tick is fast enough. Otherwise the calmest cluster would make the slowest copies. */
+const FAST_ENOUGH = 1 / 4;
 const RISE = 1.1;
 /** The weight of the latest tick in the usual latency, if it was slower than usual and if not. */
 const SLOWER_WEIGHT = 1 / 2;
@@ -153,8 +156,9 @@ export class LearnerLimiter {
 
   /** While a voter is silent, a learner may have to replace it: then only the absolute limit counts. */
   #isSlow(latencyMs: number): boolean {
-    const { learnerCommitLatencyMs } = this.limits;
+    const { heartbeatIntervalMs, learnerCommitLatencyMs } = this.limits;
     if (latencyMs > learnerCommitLatencyMs) return true;
+    if (latencyMs < heartbeatIntervalMs * FAST_ENOUGH) return false;
     return this.#usualMs > 0 && latencyMs > this.#usualMs * TOLERATED && !this.#lacksVoter();
   }
 
