@@ -144,14 +144,16 @@ describe('the executor', () => {
     });
     standbys.open({ send: () => true, end: () => undefined }).onMessage(standbyReport({ maxProtocol: 9 }));
     node.peers = { 3: DOWN };
-    await pass(12_000);
+    await pass(3000);
     expect(state.ladder.silences).toMatchObject([{ id: 3 }]);
     expect(state.members.list()).toHaveLength(3);
     await pass(4000);
     const [id = 0] = state.confState.learners;
     state.members.put({ ...(state.members.get(id) ?? expect.unreachable()), directoryId: 'new', protocol: PROTOCOL });
     state.emit('members');
-    await pass(4000);
+    await pass(5000);
+    expect(state.confState).toMatchObject({ voters: [1, 2, 3], learners: [id] });
+    await pass(8000);
     expect(state.confState).toMatchObject({ voters: [1, 2, id], learners: [3] });
     await pass(12_000);
     expect(state.members.wasRemoved(3)).toBe(true);
@@ -484,6 +486,15 @@ describe('a request to leave', () => {
 });
 
 describe('the policy', () => {
+  it('stores warmReserve only with the values that 0.2.0 knows', async () => {
+    const { state, changes, policy } = await lead({ policy: { warmReserve: 'auto', maxLearners: 2 } });
+    expect(state.ladder.policyFields).toEqual({ maxLearners: 2 });
+    await changes.setPolicy(['warmReserve=off'], null, CALL);
+    expect([state.ladder.policyFields['warmReserve'], policy.policy.warmReserve]).toEqual([false, false]);
+    await changes.setPolicy(['warmReserve=auto'], null, CALL);
+    expect([state.ladder.policyFields, policy.policy.warmReserve]).toEqual([{ maxLearners: 2 }, 'auto']);
+  });
+
   it('is stored by the first leader, and later leaders keep what an operator has set', async () => {
     const { node, state, changes, policy } = await lead({ policy: { maxLearners: 2, maxReaders: 1 } });
     expect(state.ladder.policyFields).toEqual({ maxLearners: 2, maxReaders: 1 });

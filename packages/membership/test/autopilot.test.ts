@@ -3,6 +3,8 @@ import { CHANGE, type LeaderStatus, type MemberChange } from '../src/autopilot/c
 import { Autopilot, type AutopilotNode, type AutopilotOptions } from '../src/index.js';
 
 const TICK_MS = 100;
+/** A killed machine counts as answering for an election timeout. */
+const NOTICED_MS = 1000;
 const POLICY = { activeSize: 3, failoverAfterMs: 3000, stabilizationTimeMs: 500 };
 
 /** Member 1 as the leader of machines that answer at once, until they are killed. */
@@ -20,7 +22,7 @@ class ScriptedNode implements AutopilotNode {
   readonly warnings: string[] = [];
   readonly autopilot: Autopilot;
   readonly #machines: readonly number[];
-  readonly #killed = new Map<number, { atMs: number; round: number }>();
+  readonly #killed = new Map<number, { atMs: number; round: number; hasStopped: boolean }>();
   #round = 0;
 
   constructor(voters: number[], standbys: number[], options: AutopilotOptions = POLICY) {
@@ -30,8 +32,12 @@ class ScriptedNode implements AutopilotNode {
     this.autopilot = new Autopilot({ node: this, logger }, options);
   }
 
-  kill(id: number): void {
-    this.#killed.set(id, { atMs: this.nowMs, round: this.#round });
+  kill(id: number, hasStopped = false): void {
+    this.#killed.set(id, { atMs: this.nowMs, round: this.#round, hasStopped });
+  }
+
+  revive(id: number): void {
+    this.#killed.delete(id);
   }
 
   async run(durationMs: number, isDone = (): boolean => false): Promise<void> {
@@ -53,7 +59,10 @@ class ScriptedNode implements AutopilotNode {
   }
 
   peerAddresses() {
-    return this.#machines.slice(1).map((id) => ({ id, urls: [`http://n${id}:1`], connected: !this.#killed.has(id) }));
+    return this.#machines.slice(1).map((id) => {
+      const hasStopped = this.#killed.get(id)?.hasStopped === true;
+      return { id, urls: [`http://n${id}:1`], connected: !this.#killed.has(id), hasStopped };
+    });
   }
 
   rollCall(): number {
@@ -81,11 +90,36 @@ it('a connected standby replaces a dead voter after the delay: as a learner firs
   node.kill(4);
   await node.run(10_000);
   node.kill(3);
-  await node.run(POLICY.failoverAfterMs);
+  await node.run(NOTICED_MS + POLICY.failoverAfterMs / 3);
   expect(node.history).toEqual([]);
+  await node.run((2 * POLICY.failoverAfterMs) / 3);
+  expect(node.history).toEqual(['123/5']);
   await node.run(5000);
   expect(node.history.slice(0, 2)).toEqual(['123/5', '125/3']);
   expect(node.voters).toEqual([1, 2, 5]);
+});
+
+it('no standby is activated before the delay if the voter has shut down cleanly', async () => {
+  const node = new ScriptedNode([1, 2, 3], [4]);
+  node.kill(3, true);
+  await node.run(NOTICED_MS + POLICY.failoverAfterMs);
+  expect(node.history).toEqual([]);
+  await node.run(5000);
+  expect(node.voters).toEqual([1, 2, 4]);
+});
+
+it('a learner becomes a standby again each time that its voter returns, but a former voter waits for the limit', async () => {
+  const node = new ScriptedNode([1, 2, 3], [4], { ...POLICY, maxAutoRemovals: 0 });
+  const outageOf = async (id: number, durationMs: number): Promise<void> => {
+    node.kill(id);
+    await node.run(durationMs);
+    node.revive(id);
+    await node.run(5000);
+  };
+  await outageOf(3, POLICY.failoverAfterMs);
+  await outageOf(2, POLICY.failoverAfterMs);
+  await outageOf(3, 2 * POLICY.failoverAfterMs);
+  expect(node.history).toEqual(['123/4', '123/', '123/4', '123/', '123/4', '124/3']);
 });
 
 it('a learner that has died within the last election timeout gets no vote', async () => {
@@ -98,7 +132,7 @@ it('a learner that has died within the last election timeout gets no vote', asyn
 });
 
 it('a new term counts an outage anew, and a follower does nothing', async () => {
-  const node = new ScriptedNode([1, 2, 3], [4]);
+  const node = new ScriptedNode([1, 2, 3], [4], { ...POLICY, warmReserve: false });
   node.kill(3);
   await node.run(POLICY.failoverAfterMs);
   node.term += 1;

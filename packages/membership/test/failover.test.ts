@@ -119,13 +119,10 @@ describe('a voter that becomes unreachable', () => {
     expect(planned(trio({}), given, { standbys }).does).toEqual(['release 9']);
   });
 
-  it('triggers the activation of its reserved standby at failoverAfter, or at once with warmReserve', () => {
+  it('triggers the activation of its reserved standby, with the token of the reservation', () => {
     const reservation = { token: 5, term: 7, purpose: 'failover', forMemberId: 3 } as const;
-    const standbys = [standby(9, { reservation })];
-    const late = planned(trio(SILENT), { activeSize: 3 }, { standbys });
-    expect(late.full.actions).toMatchObject([{ type: 'activate', registrationId: 9, token: 5, promotion: 'auto' }]);
-    const early = planned(trio(silentFor(500)), { activeSize: 3, warmReserve: true }, { standbys });
-    expect(early.does).toEqual(['activate 9 failover 3']);
+    const { full } = planned(trio(SILENT), { activeSize: 3 }, { standbys: [standby(9, { reservation })] });
+    expect(full.actions).toMatchObject([{ type: 'activate', registrationId: 9, token: 5, promotion: 'auto' }]);
   });
 
   it('raises an alarm if nothing can replace it, and clears it again', () => {

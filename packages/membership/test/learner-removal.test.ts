@@ -5,6 +5,7 @@ import { learner, NOW_MS, planned, STEADY, silentFor, voter } from './views.js';
 
 const THREE = { activeSize: 3 };
 const OWN = { origin: 'automation' } as const;
+const SWAPPED_OUT = { ...OWN, triggers: { join: false } } as const;
 const BEHIND = { match: 0, track: { ...STEADY, closeSinceMs: null } };
 
 describe('a learner is removed', () => {
@@ -31,7 +32,8 @@ describe('a learner is removed', () => {
       { ...OWN, ...BEHIND, started: false, track: { ...BEHIND.track, progressAtMs: NOW_MS - 360_000 } },
       'stalled, counted | remove n4: it has made no progress for 6m',
     ],
-    ['the automation added it in vain', OWN, 'surplus, counted | remove n4: no voter is missing any more'],
+    ['the automation added it in vain', OWN, 'surplus | remove n4: no voter is missing any more'],
+    ['it has lost its vote in a swap', SWAPPED_OUT, 'surplus, counted | remove n4: no voter is missing any more'],
     ['it is a replica that is not needed', { ordinal: 3 }, 'surplus | remove n4: no voter is missing any more'],
   ])('if %s', (_, how, fate) => {
     expect(fateOf(4, [...voters(3), learner(4, how)], THREE)).toEqual([`remove 4 ${fate}`]);
@@ -50,7 +52,7 @@ describe('a learner is removed', () => {
 
   it('beyond maxAutoRemovals only if an operator asked for it', () => {
     const removals = [{ atMs: NOW_MS - 60_000, memberIds: [9] }];
-    const held = planned([...voters(3), learner(4, OWN)], THREE, { removals });
+    const held = planned([...voters(3), learner(4, SWAPPED_OUT)], THREE, { removals });
     expect(held).toMatchObject({ does: [], holds: ['4 removal-limit', '4 size'] });
     const asked = planned([...voters(3), learner(4, { draining: true })], THREE, { removals });
     expect(asked.does).toEqual(['remove 4 drained']);
@@ -86,11 +88,11 @@ describe('a replaced voter that stays down', () => {
 describe('a learner that the automation added', () => {
   const JUST_BACK = { track: { ...STEADY, silentSinceMs: NOW_MS - 5_000 } };
 
-  it.each<[string, Changes, Partial<Policy>]>([
-    ['activeSize is auto', {}, {}],
-    ['a voter has only just come back', { 3: JUST_BACK }, THREE],
-  ])('is kept while %s', (_, changes, given) => {
-    expect(planned([...voters(3, changes), learner(4, OWN)], given)).toMatchObject({ does: [], holds: ['4 size'] });
+  it.each<[string, Changes, Partial<Policy>, string[]]>([
+    ['activeSize is auto', {}, {}, ['4 size']],
+    ['a voter has only just come back', { 3: JUST_BACK }, THREE, ['4 size', '4 spare']],
+  ])('is kept while %s', (_, changes, given, holds) => {
+    expect(planned([...voters(3, changes), learner(4, OWN)], given)).toMatchObject({ does: [], holds });
   });
 
   it('is not surplus until a drained voter is gone', () => {

@@ -19,7 +19,7 @@ describe('policy', () => {
         maxAutoRemovals: 1,
         removalWindowMs: 300_000,
         standbySyncIntervalMs: 5_000,
-        warmReserve: false,
+        warmReserve: 'auto',
         spreadBy: 'zone',
       },
     });

@@ -86,6 +86,7 @@ export class Peer implements LinkOwner {
       connected: this.control.stream !== null && this.bulk.stream !== null,
       silentMs: this.#heardAt === null ? null : Math.max(0, this.#env.clock.now() - this.#heardAt),
       rttMs: this.control.stream?.rttMs ?? null,
+      hasStopped: this.control.hasPeerStopped,
     };
   }
 

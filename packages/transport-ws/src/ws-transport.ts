@@ -36,8 +36,6 @@ export interface PeerDetails extends PeerStatus {
   readonly bulk: LaneDetails;
   /** Why the peer is not connected. Set after `faultAfterMs`, or at once if waiting cannot help; otherwise null. */
   readonly fault: PeerFault | null;
-  /** Whether the peer stopped its transport, unlike one that crashed or is cut off, and has not connected since. */
-  readonly hasStopped?: boolean;
   /** A copy of the peer's counters at the time of the call. */
   readonly counters: PeerCounters;
 }
@@ -230,8 +228,7 @@ export class WsTransport implements Transport {
       };
     };
     const counters = { ...peer.counters, disconnects: { ...peer.counters.disconnects } };
-    const hasStopped = peer.control.hasPeerStopped;
-    return { ...peer.status(), control: lane('control'), bulk: lane('bulk'), fault: peer.fault, hasStopped, counters };
+    return { ...peer.status(), control: lane('control'), bulk: lane('bulk'), fault: peer.fault, counters };
   }
 
   /**

@@ -125,6 +125,7 @@ export const SLOW_FILES: readonly string[] = [
   'tools/simulator/test/claims.test.ts',
   'tools/simulator/test/corruption.test.ts',
   'tools/simulator/test/disk.test.ts',
+  'tools/simulator/test/early-copy.test.ts',
   'tools/simulator/test/figures.test.ts',
   'tools/simulator/test/generations.test.ts',
   'tools/simulator/test/ladder-cases.test.ts',

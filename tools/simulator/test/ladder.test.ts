@@ -5,4 +5,5 @@ test('the ladder keeps its properties under random faults and commands', { timeo
   const actions = await expectCleanRuns(14, 10);
   // Runs in which little happens would prove little.
   expect(actions.size).toBeGreaterThan(14);
+  expect(actions).toContain('activate early');
 });

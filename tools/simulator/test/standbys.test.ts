@@ -119,7 +119,7 @@ test('a standby that reaches no member does not bootstrap, and remembers the las
   });
 });
 
-test('a voter is lost: a standby is reserved, activated at failoverAfter, learns and votes', async () => {
+test('a voter is lost: a standby is reserved, activated after a third of failoverAfter, learns and votes', async () => {
   await withFleet({ voters: 3 }, async (fleet) => {
     fleet.add(5);
     await begin(fleet, 3);
@@ -130,11 +130,11 @@ test('a voter is lost: a standby is reserved, activated at failoverAfter, learns
     await fleet.until('a standby is reserved', 3 * SECOND_MS, () => fleet.reserved.length === 1);
     const [chosen = ''] = fleet.reserved;
     await fleet.until('it is activated', 20 * SECOND_MS, () => fleet.learners.includes(chosen));
-    expect(sinceMs()).toBeGreaterThan(15 * SECOND_MS - 200);
-    expect(sinceMs()).toBeLessThan(16 * SECOND_MS);
+    expect(sinceMs()).toBeGreaterThan(5 * SECOND_MS - 200);
+    expect(sinceMs()).toBeLessThan(6 * SECOND_MS);
     await fleet.until('the swap is complete', 20 * SECOND_MS, () => !fleet.voters.includes(lost));
     // The stabilization time, and what it takes to start.
-    expect(sinceMs()).toBeLessThan(28 * SECOND_MS);
+    expect(sinceMs()).toBeLessThan(17 * SECOND_MS);
     expect(fleet.voters).toEqual([...names(1, 3).filter((name) => name !== lost), chosen]);
     expect(fleet.learners).toEqual([lost]);
     expect(fleet.plan.slack).toBe(1);
@@ -204,7 +204,7 @@ test('a voter falls silent and returns in time: its standby is reserved and rele
     const silent = fleet.machine(follower(fleet));
     silent.kill();
     await fleet.until('one is reserved', 3 * SECOND_MS, () => fleet.reserved.length === 1);
-    await fleet.run(8 * SECOND_MS);
+    await fleet.run(2 * SECOND_MS);
     silent.start();
     await fleet.until('it is let go', 5 * SECOND_MS, () => fleet.reserved.length === 0);
     await fleet.run(MINUTE_MS);
@@ -303,7 +303,7 @@ test('how often a standby looks is the leader’s to say: rarer the more there a
       await begin(fleet, 3);
       reports = await answersTo(standbys, fleet, ms);
       if (count > 1) return;
-      fleet.machine(follower(fleet)).kill();
+      fleet.machine(follower(fleet)).stop();
       await fleet.until('it is reserved', 3 * SECOND_MS, () => fleet.reserved.length === 1);
       expect((await answersTo(standbys, fleet, 10 * SECOND_MS))[0]).toBeGreaterThanOrEqual(9);
     });

@@ -24,7 +24,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
   maxAutoRemovals: 'How many members the leader removes by itself within removalWindow.',
   removalWindow: 'The time in which automatic removals are counted.',
   standbySyncInterval: 'How often standbys report.',
-  warmReserve: 'Whether a standby is activated as soon as a voter becomes unreachable.',
+  warmReserve:
+    'When a standby begins to copy for an unreachable voter: at once (true), after failoverAfter (false), or after a third of it (auto).',
   spreadBy: 'What voters are spread over: zone, or none.',
 };
 

@@ -24,12 +24,12 @@ const MEANINGS: Record<Field, string> = {
   learnerStallMs:
     'How long a learner may make no progress. After that time, the leader removes a learner that it added itself, and raises an alarm for any other.',
   maxAutoRemovals:
-    'How many members the leader may remove automatically within `removalWindow`. Learners that are down and members that lost their data are exempt, unless the limit is 0. Lowering `activeSize` never waits for this limit.',
+    'How many members the leader may remove automatically within `removalWindow`. Learners that are down and members that lost their data are exempt, unless the limit is 0. The limit does not apply if you lower `activeSize`, or if an activated standby is not needed after all.',
   removalWindowMs: 'The period to which `maxAutoRemovals` applies.',
   standbySyncIntervalMs:
     'How often a standby reports to the leader. The value must be at most a third of `removeDelay`.',
   warmReserve:
-    'Whether the leader makes a standby a learner as soon as a voter becomes unreachable, without waiting for `failoverAfter`.',
+    'When a standby begins to copy the data for an unreachable voter: at once with `true`, and after `failoverAfter` with `false`. With `auto`, it begins after a third of that time, [with a few exceptions](ladder.md#when-the-copy-begins).',
   spreadBy: 'With `zone`, the leader spreads the voters across zones. With `none`, it ignores zones.',
 };
 

@@ -141,11 +141,11 @@ describe('if machines fail', () => {
   it("a standby takes the leader's place, at the times of the policy", () => {
     const timeline = played(model(), ['n101']);
     expect(brief(timeline)).toEqual([
-      ...['0 now 1', '0 failure 0', '1.5 election 0', '1.5 reserve 0', '15 activate 0', '19 in-sync 0', '29 swap 1'],
+      ...['0 now 1', '0 failure 0', '1.5 election 0', '1.5 reserve 0', '5 activate 0', '9 in-sync 0', '19 swap 1'],
       '1800 remove 1',
     ]);
     expect(summaryOf(timeline.steps)).toBe(
-      'The failure tolerance falls from 1 to 0, and is 1 after about 29s. In the end n102, n103 and s1 vote.',
+      'The failure tolerance falls from 1 to 0, and is 1 after about 19s. In the end n102, n103 and s1 vote.',
     );
     const roles = timeline.steps.map(({ machines }) => machines.find(({ key }) => key.endsWith('3e9'))?.role);
     expect([...new Set(roles)]).toEqual(['standby', 'learner', 'voter']);
@@ -166,6 +166,15 @@ describe('if machines fail', () => {
     });
     const members = [member(101), member(102), member(103, downFor(90_000)), activated];
     expect(played(model({ members, standbys: [] }), []).steps.map(({ type }) => type)).toEqual(types);
+  });
+
+  it('a voter that has shut down cleanly gets the whole wait', () => {
+    const seen = { answers: false, replication: 'probe', match: 100, hasStopped: true } as const;
+    const stopped = member(103, {
+      ...seen,
+      track: trackMember(undefined, seen, { ...POLICY, lastIndex: 100 }, NOW_MS),
+    });
+    expect(brief(played(model({ members: [member(101), member(102), stopped] }), []))).toContain('15 activate 0');
   });
 
   it('a failover learner needs no copy', () => {

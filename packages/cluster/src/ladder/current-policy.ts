@@ -29,7 +29,13 @@ export type PolicyPreview =
 
 /** `spareLearners` is stored as null if it is on, and not at all if it is off. */
 export function storedSettings({ spareLearners, ...settings }: Partial<SparePolicy>): PolicySettings {
-  return { ...settings, ...(spareLearners && { spareLearners: null }) };
+  return { ...withoutDefaultReserve(settings), ...(spareLearners && { spareLearners: null }) };
+}
+
+/** `warmReserve=auto` is the default, and is not stored, since 0.2.0 knows only true and false. */
+function withoutDefaultReserve(settings: PolicySettings): PolicySettings {
+  const { warmReserve, ...others } = settings;
+  return warmReserve === 'auto' ? others : settings;
 }
 
 export class CurrentPolicy {
@@ -79,8 +85,9 @@ export class CurrentPolicy {
   tried(words: readonly string[]): PolicyPreview {
     const parsed = parsePolicySettings(words, this.settings);
     if (!parsed.ok) return parsed;
-    const result = this.resolve(parsed.settings);
-    return result.ok ? { ok: true, settings: parsed.settings, policy: result.policy } : result;
+    const settings = withoutDefaultReserve(parsed.settings);
+    const result = this.resolve(settings);
+    return result.ok ? { ok: true, settings, policy: result.policy } : result;
   }
 
   /** The policy that these settings give at this member. */

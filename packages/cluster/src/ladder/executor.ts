@@ -15,7 +15,7 @@ import {
   plan,
 } from '@understudy/membership';
 import { urgentLearners } from '@understudy/membership/internal';
-import type { WsTransport } from '@understudy/transport-ws';
+import type { PeerStatus, Transport } from '@understudy/raft-node';
 import { MAX_TIMER_MS } from '@understudy/waiting';
 import type { LocalMember } from '../member/local-member.js';
 import type { StandbyRegistry } from '../registry/standby-registry.js';
@@ -53,7 +53,7 @@ export interface ExecutorDeps<Inspector> {
   readonly policy: CurrentPolicy;
   readonly standbys: StandbyRegistry;
   /** Without it, a member's clean shutdown looks like any other outage. */
-  readonly transport?: Pick<WsTransport, 'peerDetails'>;
+  readonly transport?: Pick<Transport, 'peerStatus'>;
   readonly metrics?: LadderObserver;
   readonly replicaSet?: ReplicaSet | undefined;
   /** Without it, no machine is inspected, and all are unverified. */
@@ -185,7 +185,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     }
     const context = { lastIndex: status.lastIndex, ...policy.policy };
     const observations = observeMembers(member, status).map((one) =>
-      !one.answers && transport?.peerDetails(one.id)?.hasStopped ? { ...one, hasStopped: true } : one,
+      !one.answers && mayHaveStopped(transport?.peerStatus(one.id)) ? { ...one, hasStopped: true } : one,
     );
     if (this.#history.observe(observations, context, nowMs)) this.poke();
     const replicas = replicasOf(this.#deps.replicaSet)?.count;
@@ -268,6 +268,11 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
       return;
     }
   }
+}
+
+/** If this process has never heard from the peer, it has missed how the peer's outage began. */
+function mayHaveStopped(peer: PeerStatus | null | undefined): boolean {
+  return peer?.hasStopped === true || peer?.silentMs === null;
 }
 
 function countBy<T>(items: readonly T[], key: (item: T) => string): Map<string, number> {

@@ -43,7 +43,13 @@ export interface AutopilotNode {
   readonly electionTimeoutMs: number;
   status(): LeaderStatus;
   /** The other machines. One that is not in the configuration is a standby. */
-  peerAddresses(): readonly { readonly id: number; readonly urls: readonly string[]; readonly connected: boolean }[];
+  peerAddresses(): readonly {
+    readonly id: number;
+    readonly urls: readonly string[];
+    readonly connected: boolean;
+    /** It has shut down cleanly, and has not connected since. Missing if the transport cannot tell. */
+    readonly hasStopped?: boolean;
+  }[];
   /** Sends a heartbeat to all members, and returns its round. */
   rollCall(): number;
   /** The transition 0 is a joint change that ends by itself, if a simple one is not enough. */

@@ -13,7 +13,9 @@ import type { AutopilotNode, LeaderStatus, MemberProgress } from './contracts.js
 
 const PROTOCOL = { min: 1, max: 1 } as const;
 /** A learner gets a vote only if one is vacant or its voter is unreachable. */
-const SPARE = { origin: 'automation', promotion: 'auto', triggers: { join: false } } as const;
+const SPARE = { origin: 'automation', promotion: 'auto' } as const;
+/** The triggers by which the planner knows a former voter. */
+const HAS_VOTED = { join: false } as const;
 
 export class LeaderMemory {
   readonly term: number;
@@ -84,19 +86,22 @@ export class LeaderMemory {
       id === this.#node.id
         ? ({ answers: true, replication: 'replicate', match: lastIndex, snapshot: null } as const)
         : { answers, replication: progress.state, match: Math.min(progress.match, lastIndex), snapshot };
+    const isVoter = confState.voters.includes(id);
+    const hasStopped = !answers && this.#node.peerAddresses().some((peer) => peer.id === id && peer.hasStopped);
     return {
       ...MEMBER_DEFAULTS,
       ...SPARE,
       ...seen,
       id,
       name: nameOf(id),
-      role: confState.voters.includes(id) ? 'voter' : 'learner',
+      role: isVoter ? 'voter' : 'learner',
+      triggers: isVoter ? HAS_VOTED : (known?.triggers ?? {}),
       peerUrls: [],
       started: true,
       protocol: PROTOCOL,
       recovering,
       addedAtMs: known?.addedAtMs ?? nowMs,
-      track: trackMember(known?.track, seen, { ...this.#policy, lastIndex }, nowMs),
+      track: trackMember(known?.track, { ...seen, hasStopped }, { ...this.#policy, lastIndex }, nowMs),
     };
   }
 

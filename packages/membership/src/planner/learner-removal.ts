@@ -134,19 +134,16 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
     return remove(situation, member, 'stalled', counts, `remove ${who}: ${why}`);
   }
   const isAwaitedForMove = isFromSwapOrMove(member) && !member.started;
-  if (!isAwaitedForMove && isSurplus(situation, assignments, member)) {
+  const isUnneeded = !isAwaitedForMove && !isCopyingLog(member) && hasNoPlace(situation, assignments, member);
+  if (isUnneeded && areVotersSteady(situation) && areVotersInspected(situation)) {
     // The cause is not `surplus`: if it never voted, its activation has failed. A replica is expected back.
     if (member.ordinal == null && !member.answers && !isHopeful(situation, member)) {
       const text = `remove ${who}: it ${describeDownTime(member, nowMs)}, and no voter is missing`;
       return remove(situation, member, 'stalled', counts, text);
     }
-    return remove(
-      situation,
-      member,
-      'surplus',
-      !isReturnedReplica(member),
-      `remove ${who}: no voter is missing any more`,
-    );
+    // A learner that was activated for a repair and never voted only undoes its activation.
+    const isCounted = isFromSwapOrMove(member) && !isReturnedReplica(member);
+    return remove(situation, member, 'surplus', isCounted, `remove ${who}: no voter is missing any more`);
   }
   const unfit = whyUnfit(situation.view, member);
   if (unfit !== undefined && blocksStandby(situation, assignments))
@@ -156,10 +153,24 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
       holdMember(member, 'no-standby', `${who} falls behind, and stays since no standby could take its place`),
     );
   }
-  if (member.answers) return NOTHING;
+  if (member.answers) return isUnneeded && !areVotersSteady(situation) ? holdUntilSteady(situation, member) : NOTHING;
   const limit = formatDuration(policy.learnerStallMs);
   const text = `${who} ${describeDownTime(member, nowMs)}; after ${limit} without progress, it is removed`;
   return hold(holdMember(member, 'silent-delay', text, stallMs));
+}
+
+/**
+ * Half of a log does not show its machine that it was only a learner. So after a removal, the machine would report that
+ * data as possibly missing from the cluster. Half of a snapshot is discarded.
+ */
+function isCopyingLog({ answers, started, match }: MemberView): boolean {
+  return answers && !started && match > 0;
+}
+
+function holdUntilSteady({ policy }: Situation, member: MemberView): Step {
+  const time = formatDuration(policy.stabilizationTimeMs);
+  const text = `${describeMember(member)} is kept until every voter has answered for ${time}`;
+  return hold(holdMember(member, 'spare', text));
 }
 
 function hasReadyStandby(situation: Situation): boolean {
@@ -177,16 +188,16 @@ function blocksStandby(situation: Situation, assignments: readonly Assignment[])
 }
 
 /**
- * No voter is missing, and none is likely to be soon. A learner that keeps falling silent is not surplus: its machine
- * would register again, and its past would be unknown.
+ * No voter is missing, so the learner is surplus once the voters are steady. A learner that keeps falling silent is not:
+ * its machine would register again, and its past would be unknown.
  */
-function isSurplus(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
+function hasNoPlace(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
   if (keepsLearners(situation)) return false;
   const { sized, staying, leaving, policy, nowMs } = situation;
   const isUnassigned = assignments.every(({ need }) => need.movesTo !== undefined && need.movesTo !== member);
   const placesFilled = staying.length > 0 && leaving.length === 0 && isUnassigned;
   const needed = replacedBy(situation, member) !== undefined || flappingUntil(member, policy, nowMs) !== null;
-  return sized && areVotersSteady(situation) && areVotersInspected(situation) && placesFilled && !needed;
+  return sized && placesFilled && !needed;
 }
 
 function planOperators(situation: Situation, member: MemberView): Step {

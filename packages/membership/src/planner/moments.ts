@@ -3,10 +3,18 @@
  * a missing one delays a repair until the next event.
  */
 
-import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, storesUntil, waitedForUntil } from '../rules/down-time.js';
+import {
+  activationDueAt,
+  failoverDueAt,
+  lossDueAt,
+  removalDueAt,
+  stallDueAt,
+  storesUntil,
+  waitedForUntil,
+} from '../rules/down-time.js';
 import { flappingUntil, moveBackoffUntil, steadyFrom } from '../rules/flapping.js';
 import { paceDueAt, staysSlow } from '../rules/pace.js';
-import type { MemberView } from '../view/cluster-view.js';
+import { MemberRole, type MemberView } from '../view/cluster-view.js';
 import { leaveMoments } from './leave.js';
 import type { Situation } from './situation.js';
 import { reconnectDueAt } from './standby-choice.js';
@@ -42,6 +50,7 @@ function momentsOf({ view, policy, nowMs }: Situation, member: MemberView): read
   }
   return [
     flapsUntilMs,
+    member.role === MemberRole.Voter ? activationDueAt(member, policy) : null,
     failoverDueAt(member, policy),
     lossDueAt(member, policy, view.electionTimeoutMs),
     removalDueAt(member, policy),

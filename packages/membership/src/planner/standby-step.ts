@@ -1,8 +1,9 @@
 /**
- * Meets the needs that no learner is assigned to. Each gets a reserved standby; when the need is due, that standby is
- * activated with the token of its reservation. So a need leads to one activation, however many leaders plan it. A
- * reservation without a need, or of an earlier term, is released.
+ * Meets the needs that no learner is assigned to. Each gets a reserved standby; when the need is due, or earlier by
+ * `warmReserve`, that standby is activated with the token of its reservation. So a need leads to one activation, however
+ * many leaders plan it. A reservation without a need, or of an earlier term, is released.
  */
+import { activationDueAt } from '../rules/down-time.js';
 import { findMember, type MemberView } from '../view/cluster-view.js';
 import { counted, thereAre } from '../view/counted.js';
 import { isLeaver, isScaledAway } from '../view/replicas.js';
@@ -162,8 +163,9 @@ function activation(situation: Situation, kept: ReadonlyMap<Need, Reserved>, hol
     const held = (reason: Hold['reason'], text: string, untilMs: number | null): void => {
       holds.push({ memberId: 0, registrationId: standby.registrationId, reason, text, untilMs });
     };
-    if (!need.due && !policy.warmReserve) {
-      held('suspect', `${who} is reserved: ${need.text}`, need.dueAtMs);
+    const dueAtMs = reservedUntil(situation, need, standby);
+    if (dueAtMs !== null) {
+      held('suspect', `${who} is reserved: ${need.text}`, dueAtMs);
     } else if (standby.inspection === null) {
       held('probing', `${who} is being checked before it is activated`, null);
     } else if (learners >= maxLearnersForRepair(situation)) {
@@ -184,6 +186,15 @@ function activation(situation: Situation, kept: ReadonlyMap<Need, Reserved>, hol
     }
   }
   return { candidate, holds };
+}
+
+/** When the standby for this need may be activated; null if it may be now. */
+function reservedUntil({ view, policy, nowMs }: Situation, need: Need, standby: StandbyView): number | null {
+  // Otherwise a short outage of the voter would cost the cluster this standby.
+  if (policy.warmReserve === 'auto' && standby.inspection?.profile?.exitsOnRemoval) return need.dueAtMs;
+  const voter = need.due ? undefined : findMember(view, need.forMemberId);
+  const dueAtMs = voter === undefined ? null : activationDueAt(voter, policy);
+  return dueAtMs !== null && nowMs < dueAtMs ? dueAtMs : null;
 }
 
 function reserve(situation: Situation, need: Need, standby: StandbyView): Action {

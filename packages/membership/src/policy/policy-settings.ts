@@ -34,6 +34,11 @@ const FLAG: Notation<boolean> = {
   format: String,
   expects: 'true or false',
 };
+const FLAG_OR_AUTO: Notation<boolean | 'auto'> = {
+  parse: (text) => (text === 'auto' ? 'auto' : FLAG.parse(text)),
+  format: String,
+  expects: 'true, false or auto',
+};
 const SIZE: Notation<number | 'auto'> = {
   parse: (text) => (text === 'auto' ? 'auto' : COUNT.parse(text)),
   format: String,
@@ -69,7 +74,7 @@ const SETTINGS: readonly Setting[] = [
   { name: 'maxAutoRemovals', field: 'maxAutoRemovals', notation: COUNT },
   { name: 'removalWindow', field: 'removalWindowMs', notation: DURATION },
   { name: 'standbySyncInterval', field: 'standbySyncIntervalMs', notation: DURATION },
-  { name: 'warmReserve', field: 'warmReserve', notation: FLAG },
+  { name: 'warmReserve', field: 'warmReserve', notation: FLAG_OR_AUTO },
   { name: 'spreadBy', field: 'spreadBy', notation: SPREAD },
 ];
 

@@ -58,8 +58,11 @@ export interface Policy {
    * most a third of `removeDelayMs`.
    */
   readonly standbySyncIntervalMs: number;
-  /** Activates the standby that is reserved for an unreachable voter at once, instead of at `failoverAfterMs`. */
-  readonly warmReserve: boolean;
+  /**
+   * When the standby that is reserved for an unreachable voter is activated: at once if true, and at `failoverAfterMs`
+   * if false. `auto` activates it after a third of that time, unless the voter has shut down cleanly.
+   */
+  readonly warmReserve: boolean | 'auto';
   /** `zone` spreads voters over failure zones where possible; `none` ignores zones. */
   readonly spreadBy: 'zone' | 'none';
 }
@@ -125,7 +128,7 @@ export function resolvePolicy(given: PolicySettings = {}, basis: PolicyBasis = D
     maxAutoRemovals: given.maxAutoRemovals ?? 1,
     removalWindowMs: given.removalWindowMs ?? 5 * MINUTE_MS,
     standbySyncIntervalMs: given.standbySyncIntervalMs ?? 5 * SECOND_MS,
-    warmReserve: given.warmReserve ?? false,
+    warmReserve: given.warmReserve ?? 'auto',
     spreadBy: given.spreadBy ?? 'zone',
   };
   return refuseBasis(basis) ?? refuseField(policy, basis) ?? refuseRelation(policy) ?? { ok: true, policy };
@@ -161,7 +164,7 @@ function refuseField(policy: Policy, basis: PolicyBasis): PolicyResult | undefin
     number('maxAutoRemovals') ??
     number('removalWindowMs') ??
     number('standbySyncIntervalMs') ??
-    refuseFlag('warmReserve', policy.warmReserve) ??
+    refuseWarmReserve(policy.warmReserve) ??
     refuseSpread(policy.spreadBy)
   );
 }
@@ -203,6 +206,11 @@ function refuseNumber(
 function refuseFlag(field: keyof Policy, value: unknown): PolicyResult | undefined {
   if (typeof value === 'boolean') return undefined;
   return { ok: false, field, text: `${field} must be true or false, not ${String(value)}` };
+}
+
+function refuseWarmReserve(value: unknown): PolicyResult | undefined {
+  if (typeof value === 'boolean' || value === 'auto') return undefined;
+  return { ok: false, field: 'warmReserve', text: `warmReserve must be true, false or auto, not ${String(value)}` };
 }
 
 function refuseTriggers(value: unknown): PolicyResult | undefined {

@@ -23,6 +23,17 @@ export function failoverDueAt(member: MemberView, policy: Policy): number | null
 }
 
 /**
+ * When a standby may be activated in place of this voter; null while the voter answers. By default the standby copies
+ * the data during the last two thirds of the wait. A voter that has shut down cleanly is probably restarting.
+ */
+export function activationDueAt(voter: MemberView, policy: Policy): number | null {
+  const dueAtMs = failoverDueAt(voter, policy);
+  if (dueAtMs === null || policy.warmReserve === false) return dueAtMs;
+  if (policy.warmReserve === true) return Number.NEGATIVE_INFINITY;
+  return voter.track.hasStopped ? dueAtMs : dueAtMs - Math.floor((2 * policy.failoverAfterMs) / 3);
+}
+
+/**
  * When the member's down-time will have reached `removeDelayMs` and its present silence `failoverAfterMs`; null while
  * it answers.
  */

@@ -34,6 +34,8 @@ export interface MachineProfile {
   readonly hasPlainPeerPort?: boolean | undefined;
   /** Whether a certificate that the machine uses has expired, so that new connections fail. */
   readonly hasExpiredCertificate?: boolean | undefined;
+  /** Whether the machine shuts down when its member is removed, so that an activation cannot be undone. */
+  readonly exitsOnRemoval?: boolean | undefined;
 }
 
 /** The profile of a machine whose service has no transactions and no tokens. All such machines agree on those. */

@@ -29,6 +29,8 @@ export interface MemberHealth {
    * has answered for the stabilization time. `removeDelayMs` counts from here.
    */
   readonly silentSinceMs: number | null;
+  /** Set if an observation of the present outage had `hasStopped`. It outlasts a restart, until the member answers. */
+  readonly hasStopped?: boolean;
   /** The start times of the member's last eight outages, without clean shutdowns, ascending. */
   readonly falls: readonly number[];
   /**
@@ -94,7 +96,10 @@ export interface MemberObservation {
   readonly waitsForId?: number;
   /** Whether the member is a voter that stores entries much later than the quorum does. */
   readonly isSlow?: boolean;
-  /** Whether the member shut down cleanly. Such an outage does not count toward flapping. */
+  /**
+   * Whether the member shut down cleanly, or may have. Such an outage does not count toward flapping, and by default no
+   * standby is activated for it before `failoverAfterMs`.
+   */
   readonly hasStopped?: boolean;
 }
 
@@ -126,6 +131,7 @@ export function trackMember(
     answersSinceMs,
     quietSinceMs: observation.answers ? null : (previous?.quietSinceMs ?? nowMs),
     silentSinceMs: trackSilence(previous, answersSinceMs, context.stabilizationTimeMs, nowMs),
+    ...(!observation.answers && (observation.hasStopped || previous?.hasStopped) && { hasStopped: true }),
     falls: trackFalls(previous, observation, nowMs),
     closeSinceMs: close ? (previous?.closeSinceMs ?? nowMs) : null,
     ...(previous === undefined || keepsUp || isQueued

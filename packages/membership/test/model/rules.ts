@@ -235,7 +235,9 @@ export const RULES: Readonly<Record<string, Rule>> = {
     const isDeadLearner =
       action.cause !== 'surplus' && removed(view, action).every(({ role, answers }) => role === 'learner' && !answers);
     const isExempt = action.cause === 'lost' ? view.exemptsLost === true : isDeadLearner;
-    const isFree = asked || (isExempt && policy.maxAutoRemovals > 0);
+    const neverVoted =
+      action.cause === 'surplus' && removed(view, action).every(({ triggers }) => triggers.join !== false);
+    const isFree = asked || neverVoted || (isExempt && policy.maxAutoRemovals > 0);
     if (isFree === action.automatic) return 'counts what it should not, or does not count what it should';
     const recent = view.removals.filter(({ atMs }) => atMs > nowMs - policy.removalWindowMs).length;
     return action.automatic && recent >= policy.maxAutoRemovals && `${recent} were removed`;

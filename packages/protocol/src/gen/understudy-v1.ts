@@ -12218,6 +12218,7 @@ export interface InspectedProfile {
   compacts?: boolean | undefined;
   hasPlainPeerPort?: boolean | undefined;
   hasExpiredCertificate?: boolean | undefined;
+  exitsOnRemoval?: boolean | undefined;
 }
 
 export function sizeInspectedProfile(m: InspectedProfile): number {
@@ -12238,6 +12239,7 @@ export function sizeInspectedProfile(m: InspectedProfile): number {
   if (m.compacts !== undefined) n += 2;
   if (m.hasPlainPeerPort !== undefined) n += 3;
   if (m.hasExpiredCertificate !== undefined) n += 3;
+  if (m.exitsOnRemoval !== undefined) n += 3;
   return n;
 }
 
@@ -12306,6 +12308,10 @@ export function writeInspectedProfile(m: InspectedProfile, w: WireWriter): void 
     w.varint32(328);
     w.bool(m.hasExpiredCertificate);
   }
+  if (m.exitsOnRemoval !== undefined) {
+    w.varint32(336);
+    w.bool(m.exitsOnRemoval);
+  }
 }
 
 export function readInspectedProfile(r: WireReader, end: number): InspectedProfile {
@@ -12325,6 +12331,7 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
   let compacts: boolean | undefined = undefined;
   let hasPlainPeerPort: boolean | undefined = undefined;
   let hasExpiredCertificate: boolean | undefined = undefined;
+  let exitsOnRemoval: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -12377,6 +12384,9 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
       case 328:
         hasExpiredCertificate = r.bool(end);
         break;
+      case 336:
+        exitsOnRemoval = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.InspectedProfile', InspectedProfile.fields);
     }
@@ -12399,6 +12409,7 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
     compacts,
     hasPlainPeerPort,
     hasExpiredCertificate,
+    exitsOnRemoval,
   };
 }
 
@@ -12421,6 +12432,7 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
     /* @__PURE__ */ describeField(14, 'compacts', 'bool', { oneof: '_compacts' }),
     /* @__PURE__ */ describeField(40, 'has_plain_peer_port', 'bool', { oneof: '_has_plain_peer_port' }),
     /* @__PURE__ */ describeField(41, 'has_expired_certificate', 'bool', { oneof: '_has_expired_certificate' }),
+    /* @__PURE__ */ describeField(42, 'exits_on_removal', 'bool', { oneof: '_exits_on_removal' }),
   ],
   create(init?: Partial<InspectedProfile>): InspectedProfile {
     return {
@@ -12440,6 +12452,7 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
       compacts: init?.compacts,
       hasPlainPeerPort: init?.hasPlainPeerPort,
       hasExpiredCertificate: init?.hasExpiredCertificate,
+      exitsOnRemoval: init?.exitsOnRemoval,
     };
   },
   sizeOf: sizeInspectedProfile,

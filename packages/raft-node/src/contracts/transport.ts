@@ -59,6 +59,8 @@ export interface PeerStatus {
   readonly silentMs: number | null;
   /** Smoothed round trip of pings. */
   readonly rttMs: number | null;
+  /** Whether the peer stopped its transport, unlike one that crashed or is cut off, and has not connected since. */
+  readonly hasStopped?: boolean;
 }
 
 /** Sends frames and snapshots between members. */

@@ -11,7 +11,7 @@ import type { Logger } from '../contracts/logger.js';
 import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from '../contracts/options.js';
 import type { RaftLog } from '../contracts/raft-log.js';
 import type { StagedSnapshot, StateMachine } from '../contracts/state-machine.js';
-import type { PeerAddress, Transport } from '../contracts/transport.js';
+import type { PeerAddress, PeerStatus, Transport } from '../contracts/transport.js';
 import { GuardedStateMachine } from '../log/guarded-state-machine.js';
 import type { CallHandler } from '../requests/peer-calls.js';
 import { checkBytes, checkChange, checkCount, checkTimeout } from '../requests/request-arguments.js';
@@ -310,13 +310,12 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   }
 
   /** The other machines of the last `setPeerAddresses`, members or not, and whether the transport is connected to each. */
-  peerAddresses(): (PeerAddress & { readonly connected: boolean })[] {
+  peerAddresses(): (PeerAddress & Pick<PeerStatus, 'connected' | 'hasStopped'>)[] {
     const { transport } = this.#deps;
-    return this.#addresses.map(({ id, urls }) => ({
-      id,
-      urls,
-      connected: transport.peerStatus(id)?.connected === true,
-    }));
+    return this.#addresses.map(({ id, urls }) => {
+      const { connected = false, hasStopped } = transport.peerStatus(id) ?? {};
+      return { id, urls, connected, ...(hasStopped && { hasStopped }) };
+    });
   }
 
   /** The state of this member and, on the leader, of its peers. */

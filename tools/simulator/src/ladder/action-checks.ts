@@ -9,11 +9,16 @@ import {
 } from '@understudy/membership';
 import type { Intent } from './intent.js';
 
-interface PlannedAction {
+export interface PlannedAction {
   readonly action: Action;
   readonly view: ClusterView;
   readonly policy: Policy;
   readonly intent: Intent;
+  readonly nowMs: number;
+  /** Whether the member's machine is down because it was shut down cleanly. */
+  readonly isShutDown: (member: MemberView) => boolean;
+  /** The peer URLs of the machines that were activated for an unreachable voter, and have not voted since. */
+  readonly unused: ReadonlySet<string>;
   /** False if the member is unreachable, or if the leader should have noticed that its machine is down. */
   readonly isUp: (member: MemberView) => boolean;
 }
@@ -43,6 +48,19 @@ export const ACTION_CHECKS: Readonly<Record<string, (planned: PlannedAction) => 
     const standby = view.standbys.find(({ registrationId }) => registrationId === action.registrationId);
     return intent.dismissed.has(standby?.peerUrls[0] ?? '');
   },
+  'copy-waits': (planned) => {
+    const outage = outageBehind(planned);
+    const { failoverAfterMs, warmReserve } = planned.policy;
+    // A flapping voter is replaced at once.
+    if (outage === undefined || warmReserve === true || outage.voter.track.falls.length > 2) return false;
+    const waitsInFull = warmReserve === false || planned.isShutDown(outage.voter);
+    return outage.forMs < (waitsInFull ? failoverAfterMs : failoverAfterMs / 3);
+  },
+  'unused-learner-is-free': (planned) =>
+    planned.action.type === 'remove' &&
+    planned.action.cause === 'surplus' &&
+    planned.action.automatic &&
+    outgoing(planned).some(({ peerUrls }) => planned.unused.has(peerUrls.join())),
   'automatic-size': ({ action, view, policy }) => {
     if (action.type !== 'fix-active-size') return false;
     if (policy.activeSize === 'auto') return action.size < votersOf(view).filter(({ lost }) => !lost).length - 1;
@@ -62,6 +80,13 @@ export const ACTION_CHECKS: Readonly<Record<string, (planned: PlannedAction) => 
 
 export function votersOf({ members }: ClusterView): MemberView[] {
   return members.filter(({ role }) => role === 'voter');
+}
+
+/** The unreachable voter for which the action activates a standby, and the length of its outage. */
+export function outageBehind({ action, view, nowMs }: PlannedAction): { voter: MemberView; forMs: number } | undefined {
+  if (action.type !== 'activate' || action.purpose !== 'failover') return undefined;
+  const voter = view.members.find(({ id, answers }) => id === action.forMemberId && !answers);
+  return voter && { voter, forMs: nowMs - (voter.track.quietSinceMs ?? nowMs) };
 }
 
 /** The members that the action removes or demotes. */

@@ -3,7 +3,7 @@ import { type Action, type ClusterView, type MemberView, type Plan, type Policy,
 import type { Fleet } from '../machines/fleet.js';
 import type { Peer } from '../machines/machine.js';
 import { Violation } from '../violation.js';
-import { ACTION_CHECKS } from './action-checks.js';
+import { ACTION_CHECKS, outageBehind, type PlannedAction, votersOf } from './action-checks.js';
 import type { Intent } from './intent.js';
 
 /** After this many election timeouts, a leader must know that a machine is down. */
@@ -16,6 +16,7 @@ export class PlanChecker {
   violation: Violation | null = null;
   /** When a leader last planned an action. */
   activeAtMs = 0;
+  private readonly unused = new Set<string>();
 
   constructor(
     private readonly fleet: Fleet,
@@ -61,18 +62,22 @@ export class PlanChecker {
   }
 
   private check({ actions, nextCheckAtMs }: Plan, view: ClusterView, policy: Policy): void {
-    const { fleet, intent } = this;
+    const { fleet, intent, unused } = this;
     const { now } = fleet.clock;
     const isUp = ({ answers, id }: MemberView): boolean =>
       answers && now - (fleet.member(id)?.awaySinceMs ?? now) < NOTICE_TIMEOUTS * view.electionTimeoutMs;
+    const isShutDown = ({ id }: MemberView): boolean => fleet.member(id)?.isShutDown === true;
+    for (const { peerUrls } of votersOf(view)) unused.delete(peerUrls.join());
     if (view.committedInTerm) intent.dropVoidReplacements(view);
     let before = view;
     for (const action of actions) {
       this.activeAtMs = now;
       this.actions.add(action.type === 'remove' ? `remove ${action.cause}` : action.type);
+      const planned = { action, view: before, policy, intent, nowMs: performance.now(), isUp, isShutDown, unused };
       for (const [name, isViolated] of Object.entries(ACTION_CHECKS)) {
-        if (isViolated({ action, view: before, policy, intent, isUp })) this.fail(name, action.text);
+        if (isViolated(planned)) this.fail(name, action.text);
       }
+      this.noteActivation(planned);
       if (action.type === 'swap') intent.kept.delete(action.demoteId);
       before = applyReservation(before, action);
     }
@@ -80,6 +85,17 @@ export class PlanChecker {
     if (actions.length > 0 || lastIdleMs <= now) return;
     const [early] = plan(view, policy, lastIdleMs).actions;
     if (early !== undefined) this.fail('wakes-in-time', `due before the next check: ${early.text}`);
+  }
+
+  private noteActivation(planned: PlannedAction): void {
+    const { action, policy, view } = planned;
+    if (action.type !== 'activate') return;
+    const urls = view.standbys.find((one) => one.registrationId === action.registrationId)?.peerUrls.join() ?? '';
+    const outage = outageBehind(planned);
+    if (outage === undefined) this.unused.delete(urls);
+    else this.unused.add(urls);
+    if (outage && policy.warmReserve === 'auto' && outage.forMs < policy.failoverAfterMs)
+      this.actions.add('activate early');
   }
 
   private fail(invariant: string, text: string): void {

@@ -1,5 +1,5 @@
 /**
- * A random run for the ladder: machines fail, return, flap, lag, lose their disks and change zones, an operator sends
+ * A random run for the ladder: machines fail, stop, return, flap, lag, lose their disks and change zones, an operator sends
  * commands, and leaders crash in the middle of changes. Then nothing happens any more, and the open work must finish.
  * A cluster of three or five voters and a few standbys first goes through some procedures of the guide.
  */
@@ -32,7 +32,8 @@ const FLAGS = [
 ];
 const SETTINGS = [
   ...[1, 3, 3, 5, 7, 9, 'auto'].map((size) => `activeSize=${size}`),
-  ...['paused=true', 'paused=false', 'paused=false', 'warmReserve=true', 'maxLearners=2', 'failoverAfter=3s'],
+  ...['paused=true', 'paused=false', 'paused=false', 'maxLearners=2', 'failoverAfter=3s'],
+  ...['warmReserve=true', 'warmReserve=false'],
   ...['learnerStall=2m', 'removeDelay=20s', 'maxAutoRemovals=9', 'spreadBy=none'],
   ...['autoPromote=all', 'autoPromote=failover'],
 ];
@@ -153,7 +154,8 @@ class LadderRun {
     const machine = random.pick(random.chance(0.7) && members.length > 0 ? members : machines);
     const target = machines.indexOf(machine);
     const roll = random.unit();
-    if (roll < 0.15) machine.kill();
+    if (roll < 0.04) this.shutDown(machine);
+    else if (roll < 0.15) machine.kill();
     else if (roll < 0.35) for (const one of machines.filter(() => random.chance(0.5))) one.start();
     else if (roll < 0.39) await this.flap(machine);
     else if (roll < 0.42)
@@ -210,6 +212,12 @@ class LadderRun {
   private configureJoin(machine: Machine): void {
     const join = this.fleet.machines.flatMap(({ config }) => config.advertisePeerUrls);
     machine.config = { ...machine.config, initialCluster: [], join };
+  }
+
+  /** A member that has no connection to the machine could not tell its shutdown from a crash. */
+  private shutDown(machine: Machine): void {
+    const others = this.fleet.machines.filter((one) => one !== machine && one.peer !== null);
+    if (others.every((one) => one.isConnectedTo(machine.memberId))) machine.stop();
   }
 
   private wipe(machine: Machine): void {

@@ -62,6 +62,8 @@ export class Machine extends BaseMachine<RunningServer> {
   /** The addresses that its name server has for any name; null if it has none. */
   resolveName: (() => readonly string[]) | null = null;
   generations: ServerDeps['generations'];
+  /** Its last process has shut down cleanly, and no other has started. */
+  isShutDown = false;
   private stillSinceMs = 0;
 
   constructor(
@@ -103,6 +105,7 @@ export class Machine extends BaseMachine<RunningServer> {
   }
 
   protected launch(process: VirtualProcess): void {
+    this.isShutDown = false;
     this.startedAtMs = this.fleet.clock.now;
     const { drive, files, memoryLimit } = this;
     const environment = environmentOf(process, {
@@ -192,6 +195,7 @@ export class Machine extends BaseMachine<RunningServer> {
 
   private ended(end: ServerEnd): void {
     const hasLeft = end.kind === 'stopped' && end.hasLeft === true;
+    this.isShutDown = end.kind === 'stopped';
     if (hasLeft) this.fleet.emit('left', this);
     // Its service manager starts it again.
     if (hasLeft && !this.stopping) this.startsAgain = true;

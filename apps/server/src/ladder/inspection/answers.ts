@@ -113,6 +113,7 @@ function fixedProfile(
     maxRequestBytes: config.maxRequestBytes,
     maxTxnOps: config.maxTxnOps,
     compacts: compacts(config),
+    exitsOnRemoval: config.onRemoval === 'exit',
     heartbeatIntervalMs: Math.ceil(config.heartbeatIntervalMs),
     electionTimeoutMs: Math.ceil(config.electionTimeoutMs),
     tokenScheme: config.jwt === null ? 'simple' : tokenSchemeOf(config.jwt),
