@@ -693,6 +693,9 @@ importers:
         specifier: 'catalog:'
         version: 10.0.0
     devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
       wabt:
         specifier: 1.0.39
         version: 1.0.39

@@ -263,6 +263,15 @@ describe('a snapshot', () => {
     expect(await exported(own)).toBe(await exported(peer));
   });
 
+  it('fails at a corrupt block of a table, and succeeds after the rebuild that this starts', async () => {
+    const [own, peer] = [await replica(), await replica()];
+    own.repairFrom(peer);
+    await own.corrupt(51);
+    await expect(exported(own)).rejects.toEqual(CORRUPT);
+    await own.healthy();
+    expect(await exported(own)).toBe(await exported(peer));
+  });
+
   it('fails if a version is missing, and succeeds after the repair that this starts', async () => {
     const [own, peer] = [await replica(), await replica()];
     own.repairFrom(peer);

@@ -29,7 +29,13 @@ export interface LogFile {
   write(position: number, bytes: Uint8Array, done: Done): void;
   /** Up to `length` bytes: fewer if the file ends before. Throws if it fails. */
   readSync(position: number, length: number): Uint8Array;
-  read(position: number, length: number, done: (error: Error | null, bytes: Uint8Array | null) => void): void;
+  /** The result may be a view of `memory`, which must have at least `length` bytes. */
+  read(
+    position: number,
+    length: number,
+    done: (error: Error | null, bytes: Uint8Array | null) => void,
+    memory?: Uint8Array,
+  ): void;
   /** Shortens the file to `length`, which must not exceed its size. Durable once `done` is called. */
   truncate?(length: number, done: Done): void;
   close(done: Done): void;

@@ -1,17 +1,20 @@
 /**
  * The store on LevelDB, through `level`. It does not check records: damage that LevelDB does not detect (a flipped bit
- * in a table, a batch lost from the middle of its log) stays undetected here too. It never calls `repair()`, which
- * would make such a loss look like a healthy store.
+ * in a table, a batch lost from the middle of its log) stays undetected here too, except by a `TableCursor`. It never
+ * calls `repair()`, which would make such a loss look like a healthy store.
  */
 import { Level } from 'level';
 import { LevelCursor } from './level-cursor.js';
 import { toStoreError } from './level-errors.js';
+import { TableCursor } from './level-files/table-cursor.js';
+import { parseTableList, type TableRuns } from './level-files/table-list.js';
 import { findLevelFault, findManifestFault } from './level-files/verify.js';
 import { type LevelStoreOptions, type ResolvedLevelStoreOptions, resolveLevelStoreOptions } from './level-options.js';
+import { type FrozenView, LevelSnapshot } from './level-snapshot.js';
 import { countNativeGarbage } from './native-garbage.js';
 import { noteOwnLock, refuseOwnLock } from './own-locks.js';
 import { endOfPiece } from './range-piece.js';
-import { demandRoom, pieceBytes } from './rewrite-room.js';
+import { demandRoom, isLogEmpty, pieceBytes } from './rewrite-room.js';
 import type { Done, Store, StoreBatch, StoreCursor, StoreRange, StoreSnapshot, StoreWrite } from './store.js';
 import { StoreError } from './store-error.js';
 import { afterDriveFlush } from './sync.js';
@@ -62,6 +65,18 @@ class RawLevel extends Level<Uint8Array, Uint8Array> {
   async mergeTables(from: Uint8Array, to: Uint8Array): Promise<void> {
     const native = this as unknown as { compactRange(start: Uint8Array, end: Uint8Array): Promise<void> };
     await native.compactRange(from, to);
+  }
+
+  /** An iterator keeps the tables of its creation on disk until it is closed. */
+  pinTables(): { readonly runs: TableRuns; readonly pin: Iterator } {
+    const native = this as unknown as { getProperty(name: string): string };
+    for (;;) {
+      const list = native.getProperty('leveldb.sstables');
+      const pin = this.iterator();
+      // A compaction in another thread may have replaced tables between the two calls.
+      if (native.getProperty('leveldb.sstables') === list) return { runs: parseTableList(list), pin };
+      pin.close().catch(() => {});
+    }
   }
 
   /** The bytes of the tables in a range, with the data that was deleted since they were written. */
@@ -160,6 +175,8 @@ export class LevelStore implements Store {
   #lastBatch: Promise<void> = Promise.resolve();
   // The open snapshots and cursors: a rewrite keeps what they can read.
   readonly #views = new Set<Snapshot | Iterator>();
+  // The number of pieces that `reclaim` is rewriting.
+  #rewrites = 0;
 
   constructor(level: RawLevel, directory: string, options: ResolvedLevelStoreOptions) {
     this.#level = level;
@@ -230,19 +247,53 @@ export class LevelStore implements Store {
     return this.#openCursor(range, undefined);
   }
 
+  /** Takes its place among the batches: it has all earlier ones, and later ones wait until it is frozen. */
   snapshot(): StoreSnapshot {
     this.#assertOpen('snapshot');
+    const frozen = this.#lastBatch.then(() => this.#freeze());
+    this.#follow(frozen.then(() => undefined));
+    return new LevelSnapshot(frozen, this.#directory);
+  }
+
+  /** No batch may be running. */
+  async #freeze(): Promise<FrozenView> {
+    const tables = (await this.#moveLogToTable()) ? this.#level.pinTables() : null;
     const snapshot = this.#level.snapshot();
-    this.#views.add(snapshot);
+    const views = tables === null ? [snapshot] : [snapshot, tables.pin];
+    for (const view of views) this.#views.add(view);
     return {
-      cursor: (range) => this.#openCursor(range, snapshot),
-      close: () => this.#release(snapshot),
+      assertOpen: () => this.#assertOpen('read'),
+      cursor: (range) =>
+        tables === null || range.reverse === true
+          ? this.#openCursor(range, snapshot)
+          : new TableCursor(this.#directory, tables.runs, range, this.#options.readAheadBytes),
+      close: () => {
+        for (const view of views) this.#release(view);
+      },
     };
   }
 
+  /** True if the tables have all records now. It does not try if that may fill the disk, or wait for a long rewrite. */
+  async #moveLogToTable(): Promise<boolean> {
+    if (this.#rewrites > 0) return false;
+    try {
+      // The new table may start a compaction.
+      await demandRoom(this.#directory, { rangeBytes: 0, keptBytes: async () => Number.POSITIVE_INFINITY });
+      await this.#level.mergeTables(BEHIND_ALL, BEHIND_ALL);
+      // LevelDB reports no failure of a merge.
+      return await isLogEmpty(this.#directory);
+    } catch {
+      // LevelDB's iterator needs no free space, and reports the faults that concern it.
+      return false;
+    }
+  }
+
+  /** Waits for earlier batches, so that an earlier snapshot keeps the records. */
   clear(range: StoreRange, done: Done): void {
-    const doing = `clear in ${this.#directory}`;
-    settle(this.#closed ? Promise.reject(this.#closedError('clear')) : this.#level.clear(bounds(range)), doing, done);
+    const work = this.#closed
+      ? Promise.reject(this.#closedError('clear'))
+      : this.#lastBatch.then(() => this.#level.clear(bounds(range)));
+    settle(work, `clear in ${this.#directory}`, done);
   }
 
   reclaim(range: StoreRange, done: Done): void {
@@ -274,7 +325,10 @@ export class LevelStore implements Store {
       keptBytes: async (limit) => (this.#views.size > 0 ? Number.POSITIVE_INFINITY : level.recordBytes(limit)),
     });
     await this.#follow(this.#lastBatch.then(() => level.deleteNothing(gte, lt)));
-    await level.mergeTables(gte, lt);
+    this.#rewrites += 1;
+    await level.mergeTables(gte, lt).finally(() => {
+      this.#rewrites -= 1;
+    });
   }
 
   close(done: Done): void {

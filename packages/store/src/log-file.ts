@@ -72,10 +72,10 @@ export async function openLogFile(
       const bytes = Buffer.allocUnsafe(length);
       return new Uint8Array(bytes.buffer, bytes.byteOffset, readSync(descriptor, bytes, 0, length, position));
     },
-    read(position, length, done) {
-      // Zeros would be overwritten at once.
-      read(descriptor, Buffer.allocUnsafeSlow(length), 0, length, position, (error, count, bytes) => {
-        if (error === null) done(null, new Uint8Array(bytes.fill(0, count).buffer, 0, count));
+    // Zeros in new memory would be overwritten at once.
+    read(position, length, done, memory = Buffer.allocUnsafeSlow(length)) {
+      read(descriptor, memory, 0, length, position, (error, count) => {
+        if (error === null) done(null, new Uint8Array(memory.fill(0, count, length).buffer, memory.byteOffset, count));
         else done(error, null);
       });
     },

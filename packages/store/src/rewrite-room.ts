@@ -42,6 +42,12 @@ export async function demandRoom(directory: string, { rangeBytes, keptBytes }: R
   throw new StoreError('full', `the disk of ${directory} has too little free space to rewrite its files: ${sizes}`);
 }
 
+/** True if LevelDB has exactly one log, without a write. Otherwise it may have records in memory that no table has. */
+export async function isLogEmpty(directory: string): Promise<boolean> {
+  const logs = (await readdir(directory)).filter((name) => name.endsWith('.log'));
+  return logs.length === 1 && (await stat(join(directory, logs[0] as string))).size === 0;
+}
+
 /** LevelDB may delete files meanwhile. */
 async function sizeOfFiles(directory: string, ending: string): Promise<number> {
   let bytes = 0;

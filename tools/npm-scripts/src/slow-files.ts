@@ -109,6 +109,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/state-machine/test/saved-index.test.ts',
   'packages/state-machine/test/store-rebuild.test.ts',
   'packages/store/test/native-garbage.test.ts',
+  'packages/store/test/table-cursor.test.ts',
   'packages/transport-ws/test/death.test.ts',
   'packages/wal-level/test/move-records.test.ts',
   'tools/compat/test/alert-rules.test.ts',

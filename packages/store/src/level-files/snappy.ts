@@ -2,6 +2,8 @@
 import { ByteReader } from './byte-reader.js';
 
 const MAX_BYTES = 64 * 1024 * 1024;
+/** For a shorter literal, a view costs more than a loop. */
+const LONG_LITERAL_BYTES = 64;
 
 export function decompressSnappy(bytes: Uint8Array): Uint8Array | null {
   const preamble = new ByteReader(bytes);
@@ -18,8 +20,10 @@ export function decompressSnappy(bytes: Uint8Array): Uint8Array | null {
       const size = 1 + (extra === 0 ? tag >>> 2 : littleEndian(bytes, from, extra));
       from += extra;
       if (from + size > bytes.length || to + size > length) return null;
-      // Literals of an index are a few bytes, for which a view would cost more than the loop.
-      for (const end = to + size; to < end; to++) out[to] = bytes[from++] as number;
+      if (size >= LONG_LITERAL_BYTES) out.set(bytes.subarray(from, from + size), to);
+      else for (let i = 0; i < size; i++) out[to + i] = bytes[from + i] as number;
+      from += size;
+      to += size;
       continue;
     }
     const short = kind === 1;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { endOfLog } from './log-records.js';
 import { type Manifest, readManifest, readManifestFile } from './manifest.js';
 import { findTableFault } from './table.js';
+import { numberOf } from './table-list.js';
 
 /** Any other content of CURRENT is damage, and may not even be a file name. */
 const MANIFEST_NAME = /^MANIFEST-\d+$/;
@@ -86,10 +87,6 @@ export async function findManifestFault(directory: string): Promise<string | nul
   const fault = findRecordFault(bytes);
   if (fault !== null) return `${name}: ${fault}`;
   return readManifest(bytes) === null ? `${name} does not parse` : null;
-}
-
-function numberOf(file: number): string {
-  return String(file).padStart(6, '0');
 }
 
 /**
