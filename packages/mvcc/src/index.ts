@@ -55,7 +55,7 @@ export {
   type SnapshotStatus,
   verifySnapshot,
 } from './snapshot/snapshot-reader.js';
-export { writeSnapshot } from './snapshot/snapshot-writer.js';
+export { encodeSnapshot, writeSnapshot } from './snapshot/snapshot-writer.js';
 export { type UnpackedSnapshot, unpackSnapshot } from './snapshot/unpack-snapshot.js';
 export { LongChange } from './state/long-change.js';
 export type { FlushBatch, FlushWalk } from './storage/flush.js';

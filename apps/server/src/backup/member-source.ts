@@ -1,7 +1,6 @@
 /** A member as the source of backups. */
 import type { BackupLedger, BackupSource } from '@understudy/backup';
 import { formatId, randomId } from '@understudy/cluster/internal/tables';
-import { writeSnapshot } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { isClosed } from '../member/migration-status.js';
@@ -66,9 +65,8 @@ export function memberSource(member: Member, lag: Lag, timeoutMs: () => number):
     },
     async openSnapshot() {
       demandState();
-      const { index, term, revision, sum, batches, close } = await state.openExport();
-      const header = { clusterId, memberId: formatId(member.id), index, term, revision, sum };
-      return { index, revision, chunks: writeSnapshot(header, batches()), close };
+      const { index, revision, file, close } = await state.openExport();
+      return { index, revision, chunks: file({ clusterId, memberId: formatId(member.id) }), close };
     },
   };
 }

@@ -4,7 +4,6 @@
  */
 
 import { formatId } from '@understudy/cluster/internal/tables';
-import { writeSnapshot } from '@understudy/mvcc';
 import {
   IntegrityService,
   MaintenanceService,
@@ -14,6 +13,7 @@ import {
   StatusCode,
 } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import { reusedMemory } from '@understudy/store/internal';
 import { type AuthDeps, checkPassword } from '../auth/auth-service.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
 import { isOwnStop } from '../member/errors.js';
@@ -23,11 +23,11 @@ import { timed } from '../telemetry/member-metrics.js';
 import { STORAGE_VERSION } from '../version.js';
 
 /** The snapshot bytes in one answer. */
-const BLOB_BYTES = 64 * 1024;
+const BLOB_BYTES = 256 * 1024;
 /** The size of the hash at the end of a file, and of the rest of its last block. */
 const END_BYTES = 32;
-/** What an export holds in memory: a batch of records, and their chunk of the file. */
-const EXPORT_BYTES = 2 * 1024 * 1024;
+/** What an export holds in memory: pieces of the store's tables, a batch of records, and their chunk of the file. */
+const EXPORT_BYTES = 5 * 1024 * 1024;
 /** The export keeps deleted values on disk, so a client that stops reading loses it. */
 const MAX_STALL_MS = 60_000;
 
@@ -92,10 +92,10 @@ async function save(member: Member, stream: SnapshotStream, demand: () => Promis
   const exported = await member.state.openExport();
   try {
     await demand();
-    const { index, term, revision, sum } = exported;
     const ids = { clusterId: formatId(member.clusterId), memberId: formatId(member.id) };
     let left = exported.sizeHint;
-    for await (const chunk of writeSnapshot({ ...ids, index, term, revision, sum }, exported.batches())) {
+    // A stream has encoded a message when `send` returns true, or else when it has drained.
+    for await (const chunk of exported.file(ids, reusedMemory())) {
       for (let at = 0; at < chunk.length; at += BLOB_BYTES) {
         const blob = chunk.subarray(at, at + BLOB_BYTES);
         // The size is an estimate until the end is there.

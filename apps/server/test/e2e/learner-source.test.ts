@@ -3,6 +3,7 @@ import { Client } from '@understudy/client';
 import { formatId } from '@understudy/cluster/internal/tables';
 import { TestCluster, type TestMember } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { hashOf } from './hash-of.js';
 import { seen } from './ladder-status.js';
 import { WriteLoad } from './write-load.js';
 
@@ -79,5 +80,6 @@ describe('a learner that needs a snapshot', { timeout: 240_000 }, () => {
     await seen('n5 has everything', () => hasEverything(learner, leader));
     expect(await sentBytes(leader, id)).toBeGreaterThan(KEYS * VALUE_BYTES);
     expect((await cluster.status(leader)).term).toBe(term);
+    expect(await hashOf(learner)).toEqual(await hashOf(leader));
   });
 });

@@ -2,12 +2,23 @@
 // How truthful such a cut is stands in the testbed's image-disk.ts.
 import { tmpdir } from 'node:os';
 import { Client } from '@understudy/client';
-import { ImageDisk, reportLack, sized, TestCluster, whyNoImages } from '@understudy/testbed';
-import { afterEach, describe, expect, it } from 'vitest';
+import {
+  ImageDisk,
+  reportLack,
+  sized,
+  TestCluster,
+  type TestMember,
+  waitUntil,
+  whyNoImages,
+} from '@understudy/testbed';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { hashOf } from './hash-of.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
 const IN_FLIGHT = 8;
 const READY_MS = 60_000;
+const MIB = 1024 * 1024;
+const INSTALLED = 'installed a snapshot from a peer';
 
 const SMALL_VALUES = { valueBytes: 300, writesBetweenCuts: 40, imageMiB: 192 };
 /** They go to segments that began empty. From the third cut on, the log is long enough for the largest segments. */
@@ -29,6 +40,7 @@ async function ready(): Promise<void> {
   await Promise.all(members.map(({ process, clientUrl }) => process.answers(`${clientUrl}/health`, READY_MS)));
 }
 
+/** Starts the members again, and does not wait for them. */
 async function cutPower(): Promise<void> {
   const members = cluster?.members ?? [];
   for (const { process } of members) process.signal('SIGSTOP');
@@ -36,7 +48,6 @@ async function cutPower(): Promise<void> {
   await Promise.all(members.map(({ process }) => process.end('SIGKILL')));
   await disk?.goOnFromCopy();
   for (const { process } of members) process.start();
-  await ready();
 }
 
 describe.skipIf(obstacle !== null)('power cuts', () => {
@@ -62,6 +73,7 @@ describe.skipIf(obstacle !== null)('power cuts', () => {
         const load = new WriteLoad(client, IN_FLIGHT, valueBytes, firstKey);
         await load.more(writesBetweenCuts);
         await cutPower();
+        await ready();
         await load.stop();
         firstKey = load.nextKey;
         // Whatever a stopped process had answered, it had answered before the copy was made; what was answered after the
@@ -78,4 +90,33 @@ describe.skipIf(obstacle !== null)('power cuts', () => {
     },
     900_000,
   );
+
+  it('of a voter and of the learner that it is sending a snapshot: both end with the same hash', async () => {
+    const flags = ['--snapshot-count=500', '--snapshot-catchup-entries=100', `--learner-bytes-per-second=${4 * MIB}`];
+    cluster = await TestCluster.prepare({ voters: 1, flags });
+    disk = await ImageDisk.make(`${cluster.directory}.image`, cluster.directory, 512);
+    const voter = cluster.members[0] as TestMember;
+    voter.process.start();
+    await ready();
+    const client = new Client({ endpoints: cluster.endpoints });
+    onTestFinished(() => client.close());
+    const load = new WriteLoad(client, IN_FLIGHT, 16 * 1024);
+    await load.more(1000);
+    const learner = await cluster.prepareMember('learner');
+    await client.cluster.memberAdd({ peerUrls: [learner.peerUrl], isLearner: true });
+    learner.process.start();
+    await waitUntil('the learner has written a part of the copy', async () => {
+      const metrics = await (await fetch(`${voter.clientUrl}/metrics`)).text();
+      return Number(/^etcd_network_peer_sent_bytes_total\S* (\S+)$/m.exec(metrics)?.[1]) > 7 * MIB;
+    });
+    await cutPower();
+    expect(learner.process.output).not.toContain(INSTALLED);
+    await waitUntil('the learner has installed a snapshot', () => learner.process.output.includes(INSTALLED));
+    await load.stop();
+    await expectNothingLost(client, load);
+    await expect
+      .poll(async () => (await hashOf(learner)).revision, { timeout: READY_MS })
+      .toBe((await hashOf(voter)).revision);
+    expect(await hashOf(learner)).toEqual(await hashOf(voter));
+  }, 300_000);
 });

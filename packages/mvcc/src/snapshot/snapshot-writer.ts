@@ -16,12 +16,23 @@ import {
  * `batches` must contain all records of the state, in key order, and nothing else. Throws MvccError `damaged-snapshot`
  * instead of yielding a corrupt record, and instead of ending a file whose records do not match the header.
  */
-export async function* writeSnapshot(
+export function writeSnapshot(
   header: SnapshotHeader,
   batches: AsyncIterable<readonly StoreRecord[]>,
 ): AsyncGenerator<Uint8Array> {
+  return encodeSnapshot(header, verified(header, batches));
+}
+
+/**
+ * Like `writeSnapshot`, for a source that has verified each record, and that throws instead of ending if the sum of its
+ * records is not the one in the header. `allocate` supplies the memory for each chunk of records.
+ */
+export async function* encodeSnapshot(
+  header: SnapshotHeader,
+  batches: AsyncIterable<readonly StoreRecord[]>,
+  allocate: (bytes: number) => Buffer = Buffer.allocUnsafe,
+): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
-  const verifier = new RecordVerifier();
   let bytes = 0;
   const counted = (chunk: Buffer): Buffer => {
     hash.update(chunk);
@@ -29,20 +40,28 @@ export async function* writeSnapshot(
     return chunk;
   };
   yield counted(preamble(header));
-  for await (const records of batches) {
-    let size = 0;
-    for (const record of records) {
-      verifier.add(record, bytes + size);
-      size += RECORD_HEADER_BYTES + record.key.length - 1 + record.value.length;
-    }
-    yield counted(encodeRecords(records, size));
-  }
-  verifier.end(header);
+  for await (const records of batches) yield counted(encodeRecords(records, allocate));
   const padding = (BLOCK_BYTES - ((bytes + 4) % BLOCK_BYTES)) % BLOCK_BYTES;
   const end = Buffer.alloc(4 + padding);
   end.writeUInt32LE(END_MARK, 0);
   yield counted(end);
   yield hash.digest();
+}
+
+async function* verified(
+  header: SnapshotHeader,
+  batches: AsyncIterable<readonly StoreRecord[]>,
+): AsyncGenerator<readonly StoreRecord[]> {
+  const verifier = new RecordVerifier();
+  let at = preamble(header).length;
+  for await (const records of batches) {
+    for (const record of records) {
+      verifier.add(record, at);
+      at += encodedBytes(record);
+    }
+    yield records;
+  }
+  verifier.end(header);
 }
 
 function preamble(header: SnapshotHeader): Buffer {
@@ -55,16 +74,25 @@ function preamble(header: SnapshotHeader): Buffer {
   return bytes;
 }
 
-function encodeRecords(records: readonly StoreRecord[], size: number): Buffer {
-  const chunk = Buffer.allocUnsafe(size);
+/** A key is stored without its prefix byte, which depends on the host. */
+function encodedBytes({ key, value }: StoreRecord): number {
+  return RECORD_HEADER_BYTES + key.length - 1 + value.length;
+}
+
+function encodeRecords(records: readonly StoreRecord[], allocate: (bytes: number) => Buffer): Buffer {
+  let size = 0;
+  for (const record of records) size += encodedBytes(record);
+  const chunk = allocate(size);
+  const lengths = new DataView(chunk.buffer, chunk.byteOffset, size);
   let at = 0;
   for (const { key, value } of records) {
-    // Without the prefix byte, which depends on the host.
-    chunk.writeUInt32LE(key.length - 1, at);
-    chunk.writeUInt32LE(value.length, at + 4);
-    chunk.set(key.subarray(1), at + RECORD_HEADER_BYTES);
-    chunk.set(value, at + RECORD_HEADER_BYTES + key.length - 1);
-    at += RECORD_HEADER_BYTES + key.length - 1 + value.length;
+    lengths.setUint32(at, key.length - 1, true);
+    lengths.setUint32(at + 4, value.length, true);
+    at += RECORD_HEADER_BYTES;
+    // Keys are short, so a loop costs less than a view.
+    for (let i = 1; i < key.length; i++) chunk[at++] = key[i] as number;
+    chunk.set(value, at);
+    at += value.length;
   }
   return chunk;
 }

@@ -3,6 +3,7 @@
  * u32][key][value], little-endian, in key order.
  */
 import type { StoreCursor, StoreRecord, StoreSnapshot } from '@understudy/store';
+import { reusedMemory } from '@understudy/store/internal';
 import { nextRecords } from '../store/store-calls.js';
 
 const STREAM_VERSION = 1;
@@ -27,19 +28,19 @@ export async function* encodeRecords(view: StoreSnapshot, signal: AbortSignal): 
 }
 
 async function* chunksOf(cursor: StoreCursor, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  let buffer = Buffer.alloc(0);
+  const allocate = reusedMemory();
   let reading = nextRecords(cursor, RECORDS_A_CHUNK);
   for (;;) {
     const records = await reading;
     signal.throwIfAborted();
     if (records.length === 0) return;
+    const chunk = allocate(encodedBytes(records));
+    // Before the next read, which may overwrite the values.
+    encodeInto(chunk, records);
     reading = nextRecords(cursor, RECORDS_A_CHUNK);
     // If the stream ends here, nobody waits for it.
     reading.catch(() => {});
-    const bytes = encodedBytes(records);
-    if (buffer.length < bytes) buffer = Buffer.allocUnsafe(bytes);
-    encodeInto(buffer, records);
-    yield buffer.subarray(0, bytes);
+    yield chunk;
   }
 }
 
@@ -50,10 +51,11 @@ function encodedBytes(records: readonly StoreRecord[]): number {
 }
 
 function encodeInto(buffer: Buffer, records: readonly StoreRecord[]): void {
+  const lengths = viewOf(buffer);
   let at = 0;
   for (const { key, value } of records) {
-    buffer.writeUInt32LE(key.length, at);
-    buffer.writeUInt32LE(value.length, at + 4);
+    lengths.setUint32(at, key.length, true);
+    lengths.setUint32(at + 4, value.length, true);
     buffer.set(key, at + RECORD_HEADER_BYTES);
     buffer.set(value, at + RECORD_HEADER_BYTES + key.length);
     at += RECORD_HEADER_BYTES + key.length + value.length;
@@ -91,10 +93,11 @@ export class RecordDecoder {
     const records: ReceivedRecord[] = [];
     let at = this.#completeFirst(bytes, records);
     const { buffer, byteOffset } = bytes;
+    const lengths = viewOf(bytes);
     while (bytes.length - at >= RECORD_HEADER_BYTES) {
-      const size = sizeOf(bytes, at);
+      const size = sizeOf(lengths, at);
       if (bytes.length - at < size) break;
-      records.push(recordIn(buffer, byteOffset + at, size, bytes.readUInt32LE(at)));
+      records.push(recordIn(buffer, byteOffset + at, size, lengths.getUint32(at, true)));
       at += size;
     }
     if (at < bytes.length) this.#keep(bytes.subarray(at));
@@ -119,7 +122,7 @@ export class RecordDecoder {
       if (this.#pieceBytes < RECORD_HEADER_BYTES) return at;
     }
     // The cast is sound: #pieceBytes > 0, so there is a first piece.
-    const size = sizeOf(this.#pieces[0] as Buffer, 0);
+    const size = sizeOf(viewOf(this.#pieces[0] as Buffer), 0);
     const part = bytes.subarray(at, at + size - this.#pieceBytes);
     this.#keep(part);
     if (this.#pieceBytes === size) {
@@ -137,8 +140,13 @@ export class RecordDecoder {
   }
 }
 
-function sizeOf(bytes: Buffer, at: number): number {
-  const size = RECORD_HEADER_BYTES + bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4);
+/** Its methods cost a fraction of those of a `Buffer`. */
+function viewOf({ buffer, byteOffset, length }: Buffer): DataView {
+  return new DataView(buffer, byteOffset, length);
+}
+
+function sizeOf(lengths: DataView, at: number): number {
+  const size = RECORD_HEADER_BYTES + lengths.getUint32(at, true) + lengths.getUint32(at + 4, true);
   if (size > MAX_RECORD_BYTES) throw new SnapshotStreamError(`snapshot stream has a record of ${size} bytes`);
   return size;
 }

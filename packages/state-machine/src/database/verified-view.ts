@@ -1,6 +1,6 @@
 /**
  * A view of the store for a snapshot or a backup, whose cursors end only if they have returned exactly what was written.
- * It must be opened in the turn in which a flush ends.
+ * It must be opened in the turn in which a flush ends. The values that a cursor returns are valid until its next read.
  */
 import type { StoreCursor, StoreSnapshot } from '@understudy/store';
 import { corruptionError } from '../store/finding.js';
@@ -17,10 +17,11 @@ export function verifiedView(
   repaired: AwaitRepair,
 ): StoreSnapshot {
   // Versions never change, so the repaired one serves an older view too, and a long transfer need not start again.
-  const view = store.snapshotWith(async (key) => {
+  const substitute = async (key: Uint8Array): Promise<Uint8Array | undefined> => {
     await repaired(key);
     return store.readIntact(key);
-  });
+  };
+  const view = store.snapshotWith({ substitute, reusesMemory: true });
   const checked = (cursor: StoreCursor, check: ContentCheck): StoreCursor => ({
     next: (maxRecords, done) =>
       cursor.next(maxRecords, (error, records) => {

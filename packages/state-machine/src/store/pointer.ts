@@ -4,6 +4,7 @@
  *
  *   0xff | file u48 | position u32 | length u32, big-endian
  */
+import type { StoreRecord } from '@understudy/store';
 
 export interface Place {
   readonly file: number;
@@ -29,6 +30,11 @@ export function decodePointer(stored: Uint8Array): Place | null {
   if (stored.length !== POINTER_BYTES || stored[0] !== MARK) return null;
   const file = ((stored[1] as number) * 256 + (stored[2] as number)) * 2 ** 32 + uint32At(stored, 3);
   return { file, at: uint32At(stored, 7), length: uint32At(stored, 11) };
+}
+
+/** Null if the record has its value itself. Only the records whose keys begin with `prefix` may be pointers. */
+export function placeOf({ key, value }: StoreRecord, prefix: number): Place | null {
+  return key[0] === prefix ? decodePointer(value) : null;
 }
 
 function uint32At(bytes: Uint8Array, at: number): number {

@@ -20,9 +20,9 @@ export function nextRecords(cursor: StoreCursor, maxRecords: number): Promise<re
   );
 }
 
-export function readAt(file: LogFile, { at, length }: Place): Promise<Uint8Array | null> {
+export function readAt(file: LogFile, { at, length }: Place, memory?: Uint8Array): Promise<Uint8Array | null> {
   return new Promise((resolve, reject) =>
-    file.read(at, length, (error, bytes) => (error ? reject(error) : resolve(bytes))),
+    file.read(at, length, (error, bytes) => (error ? reject(error) : resolve(bytes)), memory),
   );
 }
 

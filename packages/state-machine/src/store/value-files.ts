@@ -162,13 +162,13 @@ export class ValueFiles {
     }
   }
 
-  /** Like `readSync`. */
-  async read(place: Place): Promise<Uint8Array> {
+  /** Like `readSync`. The result may be a view of `memory`. */
+  async read(place: Place, memory?: Uint8Array): Promise<Uint8Array> {
     const file = this.#fileWith(place);
     if (file?.log == null) return NO_BYTES;
     const release = this.#hold(file, place.at + place.length);
     try {
-      return (await this.#track(readAt(file.log, place))) ?? NO_BYTES;
+      return (await this.#track(readAt(file.log, place, memory))) ?? NO_BYTES;
     } catch (error) {
       if (isMediaError(error)) return NO_BYTES;
       throw this.#failure('read', place.file, error);

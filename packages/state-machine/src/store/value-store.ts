@@ -19,8 +19,9 @@ import {
   type StoreSnapshot,
   type StoreWrite,
 } from '@understudy/store';
+import { reusedMemory } from '@understudy/store/internal';
 import { corruptionError, type Finding } from './finding.js';
-import { decodePointer, encodePointer, type Place } from './pointer.js';
+import { decodePointer, encodePointer, type Place, placeOf } from './pointer.js';
 import { ReplaceableStore } from './replaceable-store.js';
 import { batchesOf, closeStore, writeBatch } from './store-calls.js';
 import { ValueCollector } from './value-collector.js';
@@ -213,17 +214,23 @@ export class ValueStore implements Store {
   }
 
   snapshot(): StoreSnapshot {
-    return this.snapshotWith();
+    return this.snapshotWith({});
   }
 
-  /** A snapshot whose cursors ask `substitute` before they fail at a corrupt record. */
-  snapshotWith(substitute?: Substitute): StoreSnapshot {
+  /**
+   * A snapshot whose cursors ask `substitute` before they fail at a corrupt record. With `reusesMemory`, the values that a
+   * cursor returns are valid only until its next read.
+   */
+  snapshotWith({ substitute, reusesMemory }: { substitute?: Substitute; reusesMemory?: boolean }): StoreSnapshot {
     const verify = (records: readonly StoreRecord[]) => this.#verifyAll(records, substitute);
     const snapshot = this.ordered.snapshot();
     const release = this.files.hold();
     return {
       cursor: (range) =>
-        new ValueCursor(snapshot.cursor(range), this.files, this.prefix, verify, { stepBytes: SNAPSHOT_STEP_BYTES }),
+        new ValueCursor(snapshot.cursor(range), this.files, this.prefix, verify, {
+          stepBytes: SNAPSHOT_STEP_BYTES,
+          allocate: reusesMemory ? reusedMemory() : undefined,
+        }),
       close: () => {
         snapshot.close();
         release();
@@ -280,8 +287,8 @@ export class ValueStore implements Store {
     }
   }
 
-  #placeOf({ key, value }: StoreRecord): Place | null {
-    return key[0] === this.prefix ? decodePointer(value) : null;
+  #placeOf(record: StoreRecord): Place | null {
+    return placeOf(record, this.prefix);
   }
 
   #isLong({ key, value }: StoreRecord): boolean {
