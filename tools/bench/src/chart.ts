@@ -9,7 +9,6 @@ export const SHOWN: Readonly<Record<string, string>> = {
   'put, 1,000 clients: a second': 'small puts, 1,000 clients',
   'compare and put of 3 kB, watched: a second': 'Kubernetes’ writes',
   'put, 1 client: a second': 'small puts, 1 client',
-  'a learner copies 500 MB: time': 'copy to a learner',
   'restart after a kill: a follower': 'restart after a kill',
   'control plane at rest: CPU': 'CPU under a resting control plane',
   'ordinary day, 100 writes a second: peak memory': 'memory under a light load',

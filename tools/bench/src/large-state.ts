@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@understudy/client';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
-import { addLearner } from './add-learner.js';
+import { addLearner, startLearner } from './add-learner.js';
 import { fillKeys } from './load-process.js';
 import { leaderFirst } from './measure.js';
 import { PacedLoad } from './paced-process.js';
@@ -32,7 +32,7 @@ export async function benchLargeState(keys: number): Promise<void> {
     await steps.measure('compact', () => client.compact(revision, { physical: true, ...patient }));
     await steps.measure('kill and restart a follower', () => restart(follower as TestMember));
     await steps.measure('defragment the leader', () => client.maintenance.defragment(leader.clientUrl, patient));
-    await steps.measure('feed a learner', () => addLearner(cluster, leader));
+    await steps.measure('feed a learner', async () => startLearner(cluster, leader, await addLearner(cluster, leader)));
   });
 }
 

@@ -13,6 +13,7 @@ import { chartOf } from './chart.js';
 import { type Figures, linesOf, readFigures, saveFigures, worseLines } from './committed-figures.js';
 import { Comparison } from './comparison.js';
 import { ctlGets } from './ctl.js';
+import { DATA_SETS, type DataSetSize } from './data-sets.js';
 import { largeDeletion } from './deletion.js';
 import { failovers } from './failover.js';
 import { benchDistance } from './forward/distance.js';
@@ -36,7 +37,7 @@ import { benchReaders } from './readers.js';
 import { benchReplacement } from './replacement.js';
 import { benchRequestCounts } from './request-counts.js';
 import { bytesWritten, restartAfterStop, restartsAfterKill } from './restart.js';
-import { benchRestore, RESTORED_DATA, type RestoredSize } from './restore.js';
+import { benchRestore } from './restore.js';
 import { benchScrubber } from './scrubber.js';
 import { HUGE } from './server-flags.js';
 import {
@@ -55,6 +56,7 @@ import {
 import { benchDistantFollower } from './slow/distant-follower.js';
 import { listFlood } from './slow/list-flood.js';
 import { benchSlowDisk } from './slow/slow-disk.js';
+import { benchSnapshotSave } from './snapshot-save.js';
 import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
 import { benchControlPlanes } from './together/control-planes.js';
@@ -82,9 +84,11 @@ const COMPARED_UNDER_GO = [
   'slow-disk',
   'distant',
   'list-flood',
+  'learner',
+  'save',
 ] as const;
 const NEED_GO = [...COMPARED_UNDER_GO, 'counts', 'offload'] as const;
-const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'kubernetes', 'idle', 'memory', 'learner', 'restore', 'ctl'] as const;
+const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'kubernetes', 'idle', 'memory', 'restore', 'ctl'] as const;
 const SCENARIOS = [
   ...COMPARED,
   'engines',
@@ -137,10 +141,12 @@ Scenarios under etcd's Go client, each run on a new cluster (without Go, only pu
   engines     puts and bytes written with --wal-engine level, to those with segments
   counts      system calls, wake-ups, handoffs, timers and peer messages for one request; needs perf, root and openssl
   offload     the time of the leader's event loop for an operation at the leader, at a standby and at a reader
+Scenarios on one cluster for each side and data set, which the Go client fills:
+  learner     a learner's copy under 200 and 1,000 puts a second: its time, the CPU time and the p99 of the puts
+  save        the time of "etcdctl snapshot save", and the CPU time of the server; needs etcdctl
 Scenarios under a Node client:
   idle        processor time and memory at rest
   memory      memory after puts
-  learner     a learner's copy under load
   restore     "snapshot restore" and "backup restore" of one member, with its first start; takes --runs and --percent
   ctl         the CPU time of "ctl get"; takes --runs and --percent
   standbys    what standbys cost the leader; TESTED_SERVER=CHECKOUT/dist/understudy.js runs the voters of another build
@@ -173,13 +179,10 @@ const command = new Command('bench')
   .option('--rss-puts <count>', 'memory: puts before it is read', count, 200_000)
   .option('--idle-seconds <seconds>', 'idle: how long', count, 30)
   .option('--settle-seconds <seconds>', 'idle: how long the servers rest before it is measured again', count, 300)
-  .option('--learner-megabytes <count>', 'learner: what it has to copy', count, 500)
-  .option('--learner-runs <count>', 'learner: copies, each on a cluster of its own', count, 5)
-  .option('--learner-load <count>', 'learner: puts a second meanwhile', count, 1000)
   .addOption(
-    new Option('--restore-sizes <sizes...>', 'restore: a million values of 256 bytes, or 170,000 of 3 kB')
-      .choices(Object.keys(RESTORED_DATA))
-      .default(Object.keys(RESTORED_DATA)),
+    new Option('--data-sets <names...>', 'learner, save, restore: a million values of 256 bytes, or 170,000 of 3 kB')
+      .choices(Object.keys(DATA_SETS))
+      .default(Object.keys(DATA_SETS), 'both'),
   )
   .option('--standbys <count>', 'standbys: how many', count, 100)
   .option('--standby-seconds <seconds>', 'standbys: how long the leader is watched', count, 60)
@@ -208,10 +211,7 @@ const options = command.parse().opts<{
   rssPuts: number;
   idleSeconds: number;
   settleSeconds: number;
-  learnerMegabytes: number;
-  learnerRuns: number;
-  learnerLoad: number;
-  restoreSizes: readonly RestoredSize[];
+  dataSets: readonly DataSetSize[];
   standbys: number;
   standbySeconds: number;
   watchers: number;
@@ -296,15 +296,9 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   idle: (comparison) =>
     benchIdle(comparison, { seconds: options.idleSeconds, settleSeconds: options.settleSeconds, etcd }),
   memory: (comparison) => benchMemory(comparison, { puts: options.rssPuts, valueBytes, etcd }),
-  learner: (comparison) =>
-    benchLearnerCopy(comparison, {
-      runs: options.learnerRuns,
-      megabytes: options.learnerMegabytes,
-      putsPerSecond: options.learnerLoad,
-      beforeSeconds: 10,
-      etcd,
-    }),
-  restore: (comparison) => benchRestore(comparison, { ...pairs, sides: servers }, options.restoreSizes),
+  learner: (comparison) => benchLearnerCopy(comparison, { ...pairs, sides: servers, dataSets: options.dataSets }),
+  save: (comparison) => benchSnapshotSave(comparison, { ...serversWith({ voters: 1 }), dataSets: options.dataSets }),
+  restore: (comparison) => benchRestore(comparison, { ...pairs, sides: servers }, options.dataSets),
   ctl: (comparison) => inPairs(comparison, serversWith({ voters: 1 }), [ctlGets]),
   standbys: () => benchStandbys({ count: options.standbys, seconds: options.standbySeconds }),
   readers: () => benchReaders({ watchers: options.watchers, seconds: options.watcherSeconds }),

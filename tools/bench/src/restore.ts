@@ -10,17 +10,11 @@ import { pathToFileURL } from 'node:url';
 import { type ServerKind, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import type { Comparison } from './comparison.js';
 import { runTool } from './ctl.js';
+import { DATA_SETS, type DataSet, type DataSetSize } from './data-sets.js';
 import { keyOf } from './keys.js';
 import { fillKeys } from './load-process.js';
 import { inPairs, type PairsOptions, type Run } from './pairs.js';
 import { LARGE } from './server-flags.js';
-
-export const RESTORED_DATA = {
-  small: { name: 'values of 256 bytes', keys: 1_000_000, valueBytes: 256 },
-  large: { name: 'values of 3 kB', keys: 170_000, valueBytes: 3072 },
-};
-export type RestoredSize = keyof typeof RESTORED_DATA;
-type Data = (typeof RESTORED_DATA)[RestoredSize];
 
 const TIMEOUT_MS = 600_000;
 const POLL_MS = 10;
@@ -31,11 +25,11 @@ const backupFlag = (folder: string): string => `--backup-url=${pathToFileURL(joi
 export async function benchRestore(
   comparison: Comparison,
   options: PairsOptions,
-  sizes: readonly RestoredSize[],
+  sizes: readonly DataSetSize[],
 ): Promise<void> {
   const sides = options.sides.map((side) => ({ ...side, voters: 1, flags: LARGE }));
   for (const size of sizes) {
-    const data = { ...RESTORED_DATA[size], keys: Math.ceil(RESTORED_DATA[size].keys * options.scale) };
+    const data = { ...DATA_SETS[size], keys: Math.ceil(DATA_SETS[size].keys * options.scale) };
     const folder = await mkdtemp(join(tmpdir(), 'understudy-restore-'));
     try {
       // Two builds of ours restore the same files.
@@ -49,7 +43,7 @@ export async function benchRestore(
 }
 
 /** Backups begin after the keys are stored, so that all of them are in one full backup. */
-async function save(folder: string, kind: ServerKind, { keys, valueBytes }: Data): Promise<void> {
+async function save(folder: string, kind: ServerKind, { keys, valueBytes }: DataSet): Promise<void> {
   const cluster = await TestCluster.start({ kind, voters: 1, flags: LARGE });
   const [{ clientUrl, process }] = cluster.members as [TestMember];
   const ctl = (...args: string[]) =>
@@ -71,7 +65,7 @@ async function save(folder: string, kind: ServerKind, { keys, valueBytes }: Data
   }
 }
 
-async function restore(run: Run, source: 'snapshot' | 'backup', folder: string, data: Data): Promise<void> {
+async function restore(run: Run, source: 'snapshot' | 'backup', folder: string, data: DataSet): Promise<void> {
   const { cluster } = run;
   const [{ name, clientUrl, peerUrl, dataDir, process }] = cluster.members as [TestMember];
   await process.end('SIGKILL');
