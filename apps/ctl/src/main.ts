@@ -1,6 +1,7 @@
 // The tool as a process: the process's own streams and signals, and its exit code.
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
+import { isatty } from 'node:tty';
 import { calledCommand } from './called-command.js';
 import { drainedOf } from './io.js';
 import { ProcessTerminal } from './lock/process-terminal.js';
@@ -43,7 +44,7 @@ export async function main({ onTypicalRun }: Launcher): Promise<void> {
     stdout: (bytes) => void process.stdout.write(bytes),
     drained: drainedOf(process.stdout, interrupted),
     stderr: (bytes) => void process.stderr.write(bytes),
-    ...(process.stdin.isTTY === true ? { askSecret } : {}),
+    ...(isatty(0) ? { askSecret } : {}),
     ...(process.stdout.isTTY === true && process.stdout.columns > 0 ? { columns: process.stdout.columns } : {}),
     terminal,
     env: process.env,

@@ -5,13 +5,16 @@
  * V8 checks that cached code is of its version and flags, and trusts the rest. So a file is used only if no other user can
  * have written it, and if it has the checksums of the source and of the code. Without such a file, a start takes longer.
  */
-import fs from 'node:fs';
+import type { Stats } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { withFileBytes } from './with-file-bytes.js';
+
+// An import would run the module's getters, and load what is behind them.
+const fs = process.getBuiltinModule('node:fs');
 
 const HEADER_BYTES = 8;
 const OPEN_TO_OTHERS = 0o077;
@@ -76,7 +79,7 @@ function makePrivateFolder(folder: string): boolean {
   }
 }
 
-function isPrivate({ mode, uid }: fs.Stats): boolean {
+function isPrivate({ mode, uid }: Stats): boolean {
   // Windows has no such owners and modes, and a temporary folder for each user.
   return process.geteuid === undefined || (uid === process.geteuid() && (mode & OPEN_TO_OTHERS) === 0);
 }

@@ -1,5 +1,8 @@
 /// <reference lib="es2024.arraybuffer" />
-import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
+import type { Stats } from 'node:fs';
+
+// As in code-cache.ts, an import would load more.
+const { closeSync, fstatSync, openSync, readSync } = process.getBuiltinModule('node:fs');
 
 /**
  * Reads a file into memory that returns to the system when `use` ends.

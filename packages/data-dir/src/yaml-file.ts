@@ -1,7 +1,6 @@
 /** Reads a file of settings for the server and for `ctl`, within limits: the path may point to an endless stream. */
 import { readTextFile } from '@understudy/text-files';
 import { type Document, isMap, isNode, isScalar, LineCounter, parseAllDocuments, visit } from 'yaml';
-import { ConfigError } from './config-error.js';
 
 /** A file with every flag and a comment on each has a tenth of this. */
 const MAX_BYTES = 256 * 1024;
@@ -16,19 +15,19 @@ export interface YamlFile {
   readonly isBlank?: boolean;
 }
 
-/** Throws ConfigError. */
-export function readYaml(file: string): YamlFile {
+/** Throws what `refuse` returns. The error is the caller's, so that `ctl` loads none of the server's code for this. */
+export function readYaml(file: string, refuse: (detail: string) => Error): YamlFile {
   let text: string;
   try {
     text = readTextFile(file, MAX_BYTES);
   } catch (error) {
-    throw ConfigError.forFlag('config-file', (error as Error).message);
+    throw refuse((error as Error).message);
   }
   try {
     return parse(text);
   } catch (error) {
     const why = error instanceof RangeError ? 'it is nested too deeply' : (error as Error).message.split('\n')[0];
-    throw ConfigError.forFlag('config-file', `${file} is not YAML: ${why?.slice(0, 200)}`);
+    throw refuse(`${file} is not YAML: ${why?.slice(0, 200)}`);
   }
 }
 

@@ -4,6 +4,7 @@ import { dirname, join, parse, relative } from 'node:path';
 import { build } from 'esbuild';
 import { SYNTAX } from '../src/node-version.mjs';
 import { ROOT } from '../src/root.mjs';
+import { LAZY_BUILTINS } from './lazy-builtins.mjs';
 import { licenceNotices, NOTICES_FILE } from './licence-notices.mjs';
 import { lineMap } from './line-map.mjs';
 import { onDemandLibraries } from './on-demand.mjs';
@@ -71,7 +72,11 @@ export async function scriptAlone(entryPoints, external) {
  */
 export async function splitScript({ name, entry, frequent }, external) {
   const split = await compile(external, { entryPoints: { [name]: entry }, format: 'esm', splitting: true });
-  const halves = scriptHalves(split, { name, entry, frequent });
+  const [first, second] = scriptHalves(split, { name, entry, frequent });
+  const halves = [
+    { ...first, banner: { js: `'use strict'; ${LAZY_BUILTINS}` } },
+    { ...second, banner: { js: "'use strict';" } },
+  ];
   const results = await Promise.all(halves.map((half) => compile([], { ...SCRIPT, sourcemap: false, ...half })));
   // The first build knows the libraries, for their licences.
   return [{ metafile: split.metafile, outputFiles: results.flatMap(({ outputFiles }) => outputFiles) }];

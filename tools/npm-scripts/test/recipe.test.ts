@@ -30,6 +30,7 @@ async function bundle(code: string, external: string[] = []): Promise<void> {
 }
 
 const bundled = (file: string): string => readFileSync(join(folder, 'dist', file), 'utf8');
+const fromRoot = (file: string): string => relative(ROOT, join(realpathSync(folder), file)).replaceAll(sep, '/');
 const output = (): string => execFileSync(process.execPath, [join(folder, 'dist/main.cjs')], { encoding: 'utf8' });
 
 it('libraries that are loaded on demand are outside the script, and share what they import', async () => {
@@ -67,7 +68,6 @@ it('a split script has its rare modules in a second file, and both share their c
     export const often = async () => (await import('./often.js')).word;
     export const rare = async () => (await import('./rare.js')).default instanceof Failure;`,
   );
-  const fromRoot = (file: string): string => relative(ROOT, join(realpathSync(folder), file)).replaceAll(sep, '/');
   const program = { name: 'main', entry: fromRoot('main.js'), frequent: [fromRoot('often.js')] };
   await writeBundles(join(folder, 'dist'), [splitScript(program, [])]);
   const call = (name: string): string => {
@@ -79,6 +79,21 @@ it('a split script has its rare modules in a second file, and both share their c
   expect(call('rare')).toBe('true\n');
   rmSync(join(folder, 'dist/main-on-demand.cjs'));
   expect(call('often')).toBe('often\n');
+});
+
+it('a split script runs in strict mode, and loads a module of Node when it uses it', async () => {
+  write(
+    'main.js',
+    `import { constants } from 'node:http2';
+    const isLoaded = () => process.moduleLoadList.includes('NativeModule http2');
+    const isStrict = (function () { return this === undefined; })();
+    console.log([isStrict, isLoaded(), constants.HTTP2_METHOD_GET, isLoaded()].join());
+    import('node:readline').then(({ createInterface }) => console.log(typeof createInterface));`,
+  );
+  await writeBundles(join(folder, 'dist'), [
+    splitScript({ name: 'main', entry: fromRoot('main.js'), frequent: [] }, []),
+  ]);
+  expect(output()).toBe('true,false,GET,true\nfunction\n');
 });
 
 it('the notices have the licence of each library in a bundle, and of no other', async () => {

@@ -11,7 +11,7 @@ const MAX_BYTES = 256 * 1024;
 export async function readClusterDir(folder: string) {
   const { readYaml } = await import('@understudy/data-dir/internal/yaml-file');
   const file = join(folder, CLUSTER_FILES.settings);
-  const { content } = reading(() => readYaml(file));
+  const { content } = reading(() => readYaml(file, (detail) => new Error(detail)));
   // As in etcd's files, the settings of the client port may be in a section.
   const settings: Record<string, unknown> = {
     ...Object(content),

@@ -79,7 +79,7 @@ function quotingFault(quoted: string, plain: string): string | undefined {
   if (isSpaced || (quoted !== '' && /["']/.test(plain))) {
     return 'goes on after a closing quote; put the whole value into one pair of quotes';
   }
-  if (quoted === '' && /^[\u2018-\u201f«»]/.test(plain)) return 'has typographic quotes; use straight ones';
+  if (quoted === '' && /^[\u2018-\u201f\xab\xbb]/.test(plain)) return 'has typographic quotes; use straight ones';
   return undefined;
 }
 

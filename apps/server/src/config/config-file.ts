@@ -31,7 +31,7 @@ const MIN_NANOSECONDS = 1_000_000;
 
 /** Adds the values of flags that have none yet. Returns what was ignored, and why. Throws ConfigError. */
 export function addFromFile(file: string, given: Map<string, FlagValue>): readonly string[] {
-  const yaml = readYaml(file);
+  const yaml = readYaml(file, (detail) => ConfigError.forFlag('config-file', detail));
   const values = valuesIn(file, yaml);
   if (values.size === 0) {
     // A file that a failed copy has emptied must not start a lone server without any protection.
