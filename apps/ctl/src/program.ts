@@ -46,7 +46,8 @@ import { versionText } from './version.js';
 
 const NAME = 'ctl';
 
-export function buildProgram(context: RunContext): Command {
+/** If the name of the `called` command is given, others may be left out. */
+export function buildProgram(context: RunContext, called?: string): Command {
   const { io } = context;
   const program = new Command(NAME).description('the command line of Understudy, modelled on etcdctl');
   configureHelp(program, io.columns);
@@ -59,6 +60,20 @@ export function buildProgram(context: RunContext): Command {
   });
   addGlobalFlags(program);
   addKvCommands(program, context);
+  // Scripts call these in loops, and defining the others takes a twentieth of such a run.
+  if (!program.commands.some((command) => command.name() === called)) addOtherCommands(program, context);
+  program.hook('preAction', (_, command) => checkPaths(command));
+  program
+    .argument('[words...]')
+    .usage('<command> [options]')
+    .action((words: string[]) => {
+      if (words[0] !== undefined) throw unknownCommand(program, words[0]);
+      program.outputHelp();
+    });
+  return program;
+}
+
+function addOtherCommands(program: Command, context: RunContext): void {
   addTxnCommand(program, context);
   addWatchCommand(program, context);
   addLeaseCommands(program, context);
@@ -92,15 +107,6 @@ export function buildProgram(context: RunContext): Command {
   addVersionCommand(program, context);
   addPreviews(program, context);
   addHelpCommand(program);
-  program.hook('preAction', (_, command) => checkPaths(command));
-  program
-    .argument('[words...]')
-    .usage('<command> [options]')
-    .action((words: string[]) => {
-      if (words[0] !== undefined) throw unknownCommand(program, words[0]);
-      program.outputHelp();
-    });
-  return program;
 }
 
 /**
@@ -111,8 +117,9 @@ export function buildProgram(context: RunContext): Command {
 export async function run(args: readonly string[], io: Io): Promise<number> {
   const { words, execWords } = goStyleArguments(args);
   const context: RunContext = { io, words, execWords, exitCode: ExitCode.ok };
-  const program = buildProgram(context);
-  const called = commandAt(program, commandWords(words));
+  const path = commandWords(words);
+  const program = buildProgram(context, path[0]);
+  const called = commandAt(program, path);
   try {
     // Node has replaced bytes that are not UTF-8, so wrong bytes would be written.
     const damaged = args.find((word) => word.includes('\ufffd'));
