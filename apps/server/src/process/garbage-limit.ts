@@ -6,6 +6,7 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { anonymousBytes } from './anonymous-memory.js';
+import { trimAllocator } from './trim-allocator.js';
 
 const MIB = 1024 * 1024;
 /** The process is near its limit if less is free than this, or than the share. */
@@ -38,7 +39,12 @@ export function garbageCheck({ heldBytes, anonymousBytes, collect }: GarbageLimi
 /** For the program, not for the library: it changes a flag of V8. */
 export function limitGarbage(limitBytes: number): void {
   setFlagsFromString('--expose-gc');
-  const check = garbageCheck({ heldBytes, anonymousBytes, collect: runInNewContext('gc') as () => void }, limitBytes);
+  const gc = runInNewContext('gc') as () => void;
+  const collect = (): void => {
+    gc();
+    trimAllocator();
+  };
+  const check = garbageCheck({ heldBytes, anonymousBytes, collect }, limitBytes);
   // The young generation is collected after each few megabytes, and never while the process is idle.
   new PerformanceObserver(check).observe({ type: 'gc' });
 }
