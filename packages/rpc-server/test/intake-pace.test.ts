@@ -1,6 +1,9 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { KVService, PutRequest } from '@understudy/protocol';
 import { expect, it, vi } from 'vitest';
 import type { RpcTarget } from '../src/index.js';
+import { IntakePace } from '../src/memory/intake-pace.js';
 import { clientOf, type TestClient, type Transport } from './memory-clients.js';
 import { servingPort } from './ways.js';
 
@@ -35,3 +38,14 @@ it.each<Transport>(['gRPC', 'JSON over HTTP/1.1', 'WebSocket'])(
     expect(new Set(served.slice(0, 2 * CLIENTS)).size).toBe(CLIENTS);
   },
 );
+
+it('a body that nobody needs counts toward the time of a turn', async () => {
+  const { url } = await servingPort({});
+  using received = vi.spyOn(IntakePace.prototype, 'received');
+  const socket = connect(Number(new URL(url).port), '127.0.0.1').resume();
+  const reads = 32;
+  const body = Buffer.alloc(reads * 64 * 1024);
+  socket.write(`POST /unknown HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: ${body.length}\r\n\r\n`);
+  await once(socket.end(body), 'close');
+  expect(received.mock.calls.length).toBeGreaterThanOrEqual(reads);
+});

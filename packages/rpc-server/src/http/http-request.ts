@@ -54,7 +54,6 @@ export function readBytes(
       reject(error);
     };
     request.on('data', (chunk: Buffer) => {
-      memory.connection.budget.pace.received();
       if (chunks === null) return;
       bytes += chunk.length;
       const length = Math.max(bytes, statedBytes);
@@ -101,7 +100,6 @@ export function readValues(request: IncomingMessage, maxBytes: number, memory: C
     reader.onError(error);
   };
   request.on('data', (chunk: Buffer) => {
-    memory.connection.budget.pace.received();
     if (!wanted) return;
     const text = decoder.push(chunk);
     if (text === null) return refuse(undecodable());

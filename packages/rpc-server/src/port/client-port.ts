@@ -247,7 +247,10 @@ export class ClientPort {
   }
 
   #request(request: IncomingMessage, response: ServerResponse): void {
-    memoryOf(request.socket).budget.pace.received();
+    const { pace } = memoryOf(request.socket).budget;
+    pace.received();
+    // A body takes time also if it is forwarded or discarded. An earlier listener would make it flow too soon.
+    request.once('resume', () => request.on('data', () => pace.received()));
     if (this.routes?.handle(request, response)) return;
     if (this.#backend !== null) {
       this.#backend.onRequest(request, response);
