@@ -21,6 +21,7 @@ import {
 } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { type AlarmsChanged, commands } from '@understudy/state-machine';
+import { coalesced } from '@understudy/state-machine/internal';
 import type { Access } from '../auth/access.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { inOurWords } from '../ladder/api/ladder-service.js';
@@ -54,7 +55,11 @@ export function addMaintenanceService(
   const { transferLeadership } = LadderService.methods;
   table.add(methods.moveLeader, transfer);
   table.add(transferLeadership, peers.add(transferLeadership, transfer));
-  table.add(methods.hash, () => timed(member.metrics.works.hash, () => hash(member)));
+  // Each hash needs a flush, and thousands of them would hold up the flushes of writes.
+  table.add(
+    methods.hash,
+    coalesced(() => timed(member.metrics.works.hash, () => hash(member))),
+  );
   table.add(methods.hashKV, (request, call) => lastingHashKv(member, request, call));
   peers.serve(methods.hashKV, (request) => hashKv(member, request));
 }
