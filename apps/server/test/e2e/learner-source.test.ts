@@ -80,6 +80,9 @@ describe('a learner that needs a snapshot', { timeout: 240_000 }, () => {
     await seen('n5 has everything', () => hasEverything(learner, leader));
     expect(await sentBytes(leader, id)).toBeGreaterThan(KEYS * VALUE_BYTES);
     expect((await cluster.status(leader)).term).toBe(term);
+    source.process.start();
+    await seen('n5 is promoted', () => client.cluster.memberPromote(id, { retry: 'never' }));
+    await seen('n5 knows that it votes', async () => !(await cluster.status(learner)).isLearner);
     expect(await hashOf(learner)).toEqual(await hashOf(leader));
   });
 });

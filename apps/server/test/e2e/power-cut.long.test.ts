@@ -103,7 +103,7 @@ describe.skipIf(obstacle !== null)('power cuts', () => {
     const load = new WriteLoad(client, IN_FLIGHT, 16 * 1024);
     await load.more(1000);
     const learner = await cluster.prepareMember('learner');
-    await client.cluster.memberAdd({ peerUrls: [learner.peerUrl], isLearner: true });
+    const { member } = await client.cluster.memberAdd({ peerUrls: [learner.peerUrl], isLearner: true });
     learner.process.start();
     await waitUntil('the learner has written a part of the copy', async () => {
       const metrics = await (await fetch(`${voter.clientUrl}/metrics`)).text();
@@ -114,6 +114,7 @@ describe.skipIf(obstacle !== null)('power cuts', () => {
     await waitUntil('the learner has installed a snapshot', () => learner.process.output.includes(INSTALLED));
     await load.stop();
     await expectNothingLost(client, load);
+    await waitUntil('the learner is promoted', () => client.cluster.memberPromote(member?.id ?? 0, { retry: 'never' }));
     await expect
       .poll(async () => (await hashOf(learner)).revision, { timeout: READY_MS })
       .toBe((await hashOf(voter)).revision);
