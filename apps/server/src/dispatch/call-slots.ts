@@ -24,9 +24,11 @@ export class CallSlots {
   readonly #queue = new Set<QueuedCall>();
   #sweeper: NodeJS.Timeout | undefined;
 
+  constructor(private readonly slots = SLOTS) {}
+
   /** If it resolves, call `release` afterwards. Throws RpcError. */
   async acquire(call: Call): Promise<void> {
-    if (this.#used < SLOTS) {
+    if (this.#used < this.slots) {
       this.#used += 1;
       return;
     }

@@ -20,6 +20,8 @@ const REQUEST_HEADER_BYTES = 3;
 const ANSWERED = 0;
 const FAILED = 1;
 const FAILURE_HEADER_BYTES = 4;
+/** The default `maxPeerCallBytes` of raft-node, which would report a longer answer like a lost one. */
+const MAX_ANSWER_BYTES = 1024 * 1024;
 const RETRYABLE = 1;
 const NOT_APPLIED = 2;
 /** The part of the caller's timeout that a call may wait: an error at the very end would reach the caller too late. */
@@ -221,7 +223,12 @@ function questionOf(method: { readonly id: number }, raw: Uint8Array): Uint8Arra
   return body;
 }
 
+/** Throws an RpcError if the payload is too long. */
 function answered(payload: Uint8Array): Uint8Array {
+  if (2 + payload.length > MAX_ANSWER_BYTES) {
+    const text = `understudy: the answer has ${payload.length} bytes, and another member can forward only 1 MiB: call the leader`;
+    throw new RpcError(StatusCode.RESOURCE_EXHAUSTED, text, { retryable: false });
+  }
   const bytes = new Uint8Array(2 + payload.length);
   bytes[0] = FORMAT_VERSION;
   bytes[1] = ANSWERED;

@@ -19,6 +19,7 @@ import { runFirstStep } from '@understudy/protocol/internal';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { commands } from '@understudy/state-machine';
 import type { Access } from '../auth/access.js';
+import { CallSlots } from '../dispatch/call-slots.js';
 import { checkExecution } from '../dispatch/gates.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { type AnswerMemory, withAnswerMemory } from '../member/answer-memory.js';
@@ -36,6 +37,8 @@ const NO_END = new Uint8Array(0);
 const NO_SUCH_LEASE_TTL = -1;
 /** The heap of a key in an answer, beside its bytes. */
 const LISTED_KEY_BYTES = 160;
+/** Each may have 1 MiB. The leader drops answers and heartbeats while 4 MiB wait for one peer. */
+const FORWARDED_KEY_LISTS = 2;
 
 /** Methods that other services call as a client would. */
 export interface LeaseCalls {
@@ -67,10 +70,11 @@ export function addLeaseService(
     ),
     idempotent,
   );
+  const forwardKeys = forwardingKeys(member, timeToLive);
   table.add(methods.leaseGrant, (request, call) => grant(member, request, call));
   table.add(methods.leaseRevoke, (request, call) => revoke(member, request, call));
   table.add(methods.leaseTimeToLive, async (request, call) => {
-    const answer = await timeToLive(request, call);
+    const answer = await (request.keys && !member.node.isLeader ? forwardKeys : timeToLive)(request, call);
     // The leader's lease may have keys that this member does not have yet: the permission is checked for each returned
     // key.
     for (const key of answer.keys) access.check(RANGE, { key, rangeEnd: NO_END }, call);
@@ -118,6 +122,22 @@ async function revoke(member: Member, request: LeaseRevokeRequest, call: Call): 
   return { header: member.header(result.revision) };
 }
 
+/** Forwards calls for the keys of a lease, a few at a time. An answer that does not fit into memory now is fetched again. */
+function forwardingKeys(member: Member, forward: LeaseCalls['timeToLive']): LeaseCalls['timeToLive'] {
+  const slots = new CallSlots(FORWARDED_KEY_LISTS);
+  return (request, call) =>
+    withAnswerMemory(member.memory, call, async (memory) => {
+      await slots.acquire(call);
+      const answer = await forward(request, call).finally(() => slots.release());
+      memory.demand(answer.keys.reduce((sum, key) => sum + listedBytes(key), 0));
+      return answer;
+    });
+}
+
+function listedBytes({ length }: Uint8Array): number {
+  return LISTED_KEY_BYTES + length;
+}
+
 function remaining(
   member: Member,
   mvcc: Mvcc,
@@ -125,7 +145,7 @@ function remaining(
   memory: AnswerMemory,
 ): LeaseTimeToLiveResponse {
   if (!mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
-  if (keys) mvcc.everyLeasedKey(id, ({ length }) => memory.take(LISTED_KEY_BYTES + length));
+  if (keys) mvcc.everyLeasedKey(id, (key) => memory.take(listedBytes(key)));
   memory.checkTaken();
   const lease = mvcc.lease(id, keys);
   const left = mvcc.lessor.remaining(id, performance.now());
