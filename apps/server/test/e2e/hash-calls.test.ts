@@ -12,7 +12,7 @@ it('simultaneous calls of Hash share their flushes, and see every earlier write'
   const { revision } = (await client.put('key', 'value')).header;
   const answers = await Promise.all(Array.from({ length: 500 }, () => client.maintenance.hash(clientUrl)));
   await earlier;
-  expect(new Set(answers.map(({ header }) => header.revision))).toEqual(new Set([revision]));
+  expect(new Set(answers.map(({ header }) => header?.revision))).toEqual(new Set([revision]));
   const metrics = await (await fetch(`${clientUrl}/metrics`)).text();
   expect(Number(/^etcd_mvcc_hash_duration_seconds_count (\d+)$/m.exec(metrics)?.[1])).toBeLessThan(100);
 });
