@@ -55,6 +55,7 @@ beforeEach(async () => {
     metrics,
     readBarrier,
     replay,
+    memory: { maxAnswerBytes: Number.POSITIVE_INFINITY },
     config: { electionTimeoutMs: 1000 },
     logger: { warn: () => undefined },
     isLearner: false,
