@@ -3,7 +3,6 @@ import { Client } from '@understudy/client';
 import { formatId } from '@understudy/cluster/internal/tables';
 import { TestCluster, type TestMember } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { hashOf } from './hash-of.js';
 import { seen } from './ladder-status.js';
 import { WriteLoad } from './write-load.js';
 
@@ -83,6 +82,7 @@ describe('a learner that needs a snapshot', { timeout: 240_000 }, () => {
     source.process.start();
     await seen('n5 is promoted', () => client.cluster.memberPromote(id, { retry: 'never' }));
     await seen('n5 knows that it votes', async () => !(await cluster.status(learner)).isLearner);
-    expect(await hashOf(learner)).toEqual(await hashOf(leader));
+    const { hash, hashRevision } = await client.maintenance.hashKv(leader.clientUrl);
+    expect(await client.maintenance.hashKv(learner.clientUrl)).toMatchObject({ hash, hashRevision });
   });
 });

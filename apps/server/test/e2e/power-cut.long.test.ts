@@ -12,7 +12,6 @@ import {
   whyNoImages,
 } from '@understudy/testbed';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { hashOf } from './hash-of.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
 const IN_FLIGHT = 8;
@@ -115,9 +114,9 @@ describe.skipIf(obstacle !== null)('power cuts', () => {
     await load.stop();
     await expectNothingLost(client, load);
     await waitUntil('the learner is promoted', () => client.cluster.memberPromote(member?.id ?? 0, { retry: 'never' }));
-    await expect
-      .poll(async () => (await hashOf(learner)).revision, { timeout: READY_MS })
-      .toBe((await hashOf(voter)).revision);
-    expect(await hashOf(learner)).toEqual(await hashOf(voter));
+    const { hash, hashRevision } = await client.maintenance.hashKv(voter.clientUrl);
+    const ofLearner = () => client.maintenance.hashKv(learner.clientUrl);
+    await expect.poll(ofLearner, { timeout: READY_MS }).toMatchObject({ hashRevision });
+    expect(await ofLearner()).toMatchObject({ hash, hashRevision });
   }, 300_000);
 });
