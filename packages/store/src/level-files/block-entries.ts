@@ -42,7 +42,7 @@ export class BlockEntries {
     return this.#stored[this.#storedBytes - TAG_BYTES] === WriteType.Deletion;
   }
 
-  /** Of two writes to one key, the later one has the higher number. No store reaches 2^48 writes. */
+  /** LevelDB's sequence number, which increases with each write. Only the low 48 bits are read, since no store needs more. */
   get sequence(): number {
     const at = this.#storedBytes - TAG_BYTES + 1;
     return readU32(this.#stored, at) + (readU32(this.#stored, at + 4) & 0xffff) * 2 ** 32;
