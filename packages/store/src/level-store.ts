@@ -303,6 +303,8 @@ export class LevelStore implements Store {
 
   /** Works in pieces, so that the free space that it needs does not grow with the range. */
   async #rewrite({ gte = FIRST, lt = BEHIND_ALL }: StoreRange): Promise<void> {
+    // An earlier snapshot needs an empty log to read from the tables, and a merge replaces the log.
+    await this.#lastBatch;
     for (let from = gte; from !== lt;) {
       await demandRoom(this.#directory, { rangeBytes: 0, keptBytes: async () => 0 });
       // This turns the log into a table. It also deletes the tables that only closed cursors needed, so measure after it.
