@@ -71,6 +71,7 @@ test.each<[string, number, Record<number, Uint8Array[]>]>([
   ['bytes 50 to 99 are not readable', 1, { 1: [frame(1), new Uint8Array(50), frame(3)] }],
   ['write 2 before byte 50 is missing', 1, { 1: [frame(1), frame(3)] }],
   ['writes 2 to 4 before byte 50 are missing', 1, { 1: [frame(1), frame(5)] }],
+  ['writes 2 to 4 at its end are missing', 1, { 1: [frame(1)], 2: [frame(5)] }],
 ])('a scan notes that %s in segment %i', (detail, segment, files) => {
   const scan = new SegmentScan(MARK);
   for (const [number, parts] of Object.entries(files)) scan.add(Number(number), Buffer.concat(parts));

@@ -69,7 +69,9 @@ export class SegmentScan {
       if (frame !== null && (frame.sequence > this.#sequence || this.#replacesHeld(frame))) {
         if (at > end) this.#note(segment, `bytes ${end} to ${at - 1} are not readable`);
         else if (frame.sequence > this.#sequence + 1 && this.#sequence > 0) {
-          this.#note(segment, missingWrites(this.#sequence + 1, frame.sequence - 1, at));
+          // If a segment begins with a whole frame, the writes before it were in the previous one.
+          const [damaged, place] = at === 0 ? [segment - 1, 'at its end'] : [segment, `before byte ${at}`];
+          this.#note(damaged, missingWrites(this.#sequence + 1, frame.sequence - 1, place));
         }
         if (frame.sequence > this.#sequence) this.#applyHeld();
         this.#held = { bytes, frame, segment, at };
@@ -121,10 +123,8 @@ export class SegmentScan {
   }
 }
 
-function missingWrites(first: number, last: number, at: number): string {
-  return first === last
-    ? `write ${first} before byte ${at} is missing`
-    : `writes ${first} to ${last} before byte ${at} are missing`;
+function missingWrites(first: number, last: number, place: string): string {
+  return first === last ? `write ${first} ${place} is missing` : `writes ${first} to ${last} ${place} are missing`;
 }
 
 /**
