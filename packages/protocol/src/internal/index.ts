@@ -30,6 +30,7 @@ export { hasSlowDisk, heaviestClients, performanceOf, REPORT_FRESH_MS } from './
 export { MEMORY_REFUSAL } from './memory-refusal.js';
 export { type RawField, readFields } from './read-fields.js';
 export {
+  chargeAhead,
   forSlice,
   type Requester,
   reserveTurn,

@@ -118,6 +118,11 @@ export function runStep<Result>({ client = '' }: Requester, step: () => Result):
   return lanes().rest.run(client, step);
 }
 
+/** Charges the first lane for work that the current step has only begun, and that cannot be measured later. */
+export function chargeAhead(ms: number): void {
+  lanes().first.spend(ms);
+}
+
 /** For a step that the caller runs afterwards. It cannot be measured, so it is charged a whole turn. */
 export function reserveTurn(): Promise<void> | undefined {
   const { rest } = lanes();

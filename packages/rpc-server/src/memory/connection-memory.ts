@@ -113,7 +113,6 @@ export class ConnectionMemory {
   #close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.budget.pace.delete(this.#socket);
     if (!this.isSurplus) this.budget.add(this, Area.kept, -CONNECTION_BYTES);
     this.refresh();
     this.#updateHolder();

@@ -32,15 +32,14 @@ export class IntakePace {
     return this.#sockets.size;
   }
 
+  /** Paces the connection of a client, or one that a standby has opened for a client, until it closes. */
   add(socket: Duplex): void {
+    if (socket.destroyed || this.#sockets.has(socket)) return;
     this.#sockets.set(socket, 0);
+    socket.once('close', () => this.#sockets.delete(socket));
   }
 
-  delete(socket: Duplex): void {
-    this.#sockets.delete(socket);
-  }
-
-  /** To be called before data of a client is handled. */
+  /** To be called before data of such a connection is handled. */
   received(): void {
     if (this.#sinceMs === null) {
       this.#sinceMs = performance.now();

@@ -3,7 +3,6 @@
  * before, so it is always safe to try the next. The connection is closed when the member does not answer any more.
  */
 import type { Socket } from 'node:net';
-import { reserveTurn } from '@understudy/protocol/internal';
 import type { CallerCertificate } from '../calls/service-table.js';
 import { Http2Client } from '../http2/http2-client.js';
 import type { ReceiveLimits } from '../http2/http2-endpoint.js';
@@ -23,14 +22,12 @@ export const MEMBER_LIMITS: ReceiveLimits = {
 };
 
 /** Null if none of them answers. Never rejects. */
-export async function dialFirst(
+export function dialFirst(
   targets: readonly URL[],
   tls: DialTls | undefined,
   options: ForwardOptions & { readonly onDefect: (error: unknown) => void },
   caller?: CallerCertificate,
 ): Promise<Http2Client | null> {
-  // One dial a turn. In a burst, the handshakes would otherwise wait for each other until all have timed out.
-  await reserveTurn();
   return new Promise((resolve) => {
     const dial = (target: URL, end: DialEnd): Socket => {
       const { tcp, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options, (socket) => {

@@ -112,9 +112,11 @@ function passOn(
     headers: forwardedHeaders(request, target, options),
   });
   let connected = false;
-  onward.once('socket', () => {
+  const { pace } = memory.connection.budget;
+  onward.once('socket', (socket) => {
     if (onward.destroyed) return;
     connected = true;
+    pace.add(socket);
     end.answered();
     request.pipe(onward).once('close', () => request.unpipe().resume());
     request.on('data', () => memory.connection.progressed());
@@ -125,7 +127,10 @@ function passOn(
     if (!request.complete && answer.headers.connection === 'close') headers['connection'] = 'close';
     response.writeHead(answer.statusCode ?? 502, headers);
     answer.pipe(response);
-    answer.on('data', () => countUnsent(response, memory));
+    answer.on('data', () => {
+      pace.received();
+      countUnsent(response, memory);
+    });
     countWhilePaused(answer, memory.connection);
     answer.on('error', () => response.destroy());
   });

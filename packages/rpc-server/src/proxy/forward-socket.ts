@@ -80,7 +80,9 @@ export function forwardUpgrade(
         socket.pipe(onward).pipe(socket);
         countWhilePaused(socket, connection);
         countWhilePaused(onward, connection);
-        socket.on('data', () => connection.budget.pace.received());
+        const { pace } = connection.budget;
+        pace.add(onward);
+        for (const source of [socket, onward]) source.on('data', () => pace.received());
         onward.on('data', () => connection.measure());
         passed(first);
         onward.on('data', passed);

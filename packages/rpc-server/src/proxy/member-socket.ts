@@ -1,6 +1,7 @@
 /** The connection from a standby to the client port of a member, and what the owner of the standby may add to it. */
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { chargeAhead } from '@understudy/protocol/internal';
 import type { DescriptorReserve } from '../http/descriptor-reserve.js';
 import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
 import { shortenWrites } from '../memory/short-writes.js';
@@ -14,6 +15,9 @@ export const DIAL_TIMEOUT_MS = 2000;
 const OUTAGE_DIAL_TIMEOUT_MS = 750;
 /** What a connection with TLS writes at a time, and keeps as a buffer. */
 const TLS_PIECE_BYTES = 64 * 1024;
+/** The CPU time that opening a connection takes in later turns, without and with TLS. */
+const OPEN_MS = 0.5;
+const OPEN_TLS_MS = 4;
 
 export interface ForwardOptions {
   /** The registration of the standby, which the member gets with each call: see `Call.forwardedBy`. */
@@ -70,6 +74,7 @@ export function dialSocket(
   const address = { host, port: Number(target.port || (secure ? 443 : 80)), lookup: deadline.lookup };
   const isOwnDial = secure || connect === undefined;
   const tcp = isOwnDial ? connectTcp(address) : connect(address);
+  chargeAhead(secure ? OPEN_TLS_MS : OPEN_MS);
   tcp.setNoDelay(true);
   enableTcpKeepAlive(tcp);
   reserve?.protectDial(tcp);
