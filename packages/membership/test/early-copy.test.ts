@@ -42,6 +42,11 @@ describe('the standby that is reserved for an unreachable voter', () => {
     expect(at(afterMs).does).toEqual(['activate 13 failover 3']);
   });
 
+  it('waits with the reason that the voter has shut down cleanly', () => {
+    const { full } = planned(trio(silentFor(7_000, STOPPED)), SIZED, { standbys: [reservedFor(3)] });
+    expect(full.holds.map(({ text }) => text)).toContainEqual(expect.stringMatching(/for 7s, after a clean shutdown$/));
+  });
+
   it('is activated at once with warmReserve=true, without exceptions', () => {
     const standbys = [reservedFor(3, EXITS)];
     const { does } = planned(trio(silentFor(0, STOPPED)), { ...SIZED, warmReserve: true }, { standbys });

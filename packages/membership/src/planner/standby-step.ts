@@ -165,7 +165,8 @@ function activation(situation: Situation, kept: ReadonlyMap<Need, Reserved>, hol
     };
     const dueAtMs = reservedUntil(situation, need, standby);
     if (dueAtMs !== null) {
-      held('suspect', `${who} is reserved: ${need.text}`, dueAtMs);
+      const hasStopped = findMember(situation.view, need.forMemberId)?.track.hasStopped === true;
+      held('suspect', `${who} is reserved: ${need.text}${hasStopped ? ', after a clean shutdown' : ''}`, dueAtMs);
     } else if (standby.inspection === null) {
       held('probing', `${who} is being checked before it is activated`, null);
     } else if (learners >= maxLearnersForRepair(situation)) {

@@ -2,7 +2,6 @@
  * Dials members in their order of preference, and keeps the first that answers. An address that nobody has any more gives
  * no answer at all, so the next dial begins while the earlier ones still wait.
  */
-import { runFirstStep } from '@understudy/protocol/internal';
 
 /** Long enough for a near member to answer first, also if it is busy. */
 const HEAD_START_MS = 500;
@@ -35,7 +34,6 @@ export function dialStaggered(
     for (const [end, dialling] of open) if (end !== kept) dialling.destroy();
   };
   const dialNext = (): void => {
-    if (isDecided) return;
     clearTimeout(timer);
     const { done, value: target } = untried.next();
     if (done) {
@@ -45,13 +43,12 @@ export function dialStaggered(
     const end: DialEnd = {
       answered: () => keepOnly(end),
       failed: () => {
-        if (open.delete(end)) dialNext();
+        if (!isDecided && open.delete(end)) dialNext();
       },
     };
     open.set(end, dial(target, end));
     timer = setTimeout(dialNext, HEAD_START_MS);
   };
-  // In a burst, the handshakes would otherwise fill the turn, and wait for each other until all have timed out.
-  void runFirstStep({}, dialNext);
+  dialNext();
   return { destroy: () => keepOnly(null) };
 }
