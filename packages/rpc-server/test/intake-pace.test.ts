@@ -39,6 +39,17 @@ it.each<Transport>(['gRPC', 'JSON over HTTP/1.1', 'WebSocket'])(
   },
 );
 
+it('the data of a refused upgrade counts toward the time of a turn', async () => {
+  const { url } = await servingPort({});
+  using received = vi.spyOn(IntakePace.prototype, 'received');
+  const socket = connect({ port: Number(new URL(url).port), host: '127.0.0.1', allowHalfOpen: true }).resume();
+  socket.write('GET / HTTP/1.1\r\nhost: unknown.test\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n');
+  await once(socket, 'end');
+  const reads = 32;
+  socket.end(Buffer.alloc(reads * 64 * 1024));
+  await expect.poll(() => received.mock.calls.length).toBeGreaterThanOrEqual(reads);
+});
+
 it('a body that nobody needs counts toward the time of a turn', async () => {
   const { url } = await servingPort({});
   using received = vi.spyOn(IntakePace.prototype, 'received');

@@ -3,6 +3,7 @@
  * disconnected after a second, so that it cannot keep the socket open.
  */
 import type { Duplex } from 'node:stream';
+import { memoryOf } from '../memory/client-memory.js';
 
 const LINGER_MS = 1000;
 
@@ -17,8 +18,14 @@ export function closeWith(socket: Duplex, answer: string | Uint8Array = ''): voi
   socket.once('close', () => clearTimeout(cut));
   // Errors need no report: the connection is about to be closed anyway.
   socket.on('error', () => socket.destroy());
-  socket.resume();
+  discardInput(socket);
   socket.end(answer);
+}
+
+/** Reading counts toward the time of a turn, also if nobody needs the data. */
+export function discardInput(socket: Duplex): void {
+  const { pace } = memoryOf(socket).budget;
+  socket.on('data', () => pace.received()).resume();
 }
 
 /** An HTTP/1.1 answer for when there is no ServerResponse: for upgrades and invalid requests. */

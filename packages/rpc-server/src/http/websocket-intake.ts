@@ -11,6 +11,7 @@ import { CallAccount } from '../memory/call-account.js';
 import { memoryOf } from '../memory/client-memory.js';
 import type { ConnectionMemory } from '../memory/connection-memory.js';
 import { PROTOBUF_FACTOR, TINY_MESSAGE_BYTES } from '../memory/costs.js';
+import { discardInput } from './closing-response.js';
 import { WebSocketBoundary } from './websocket-boundary.js';
 
 /** What Node has read from a socket by the time that it is paused. */
@@ -91,7 +92,8 @@ export class WebSocketIntake {
   /** The rest is discarded, so that the client can read the reason. */
   #refuse(account: CallAccount): void {
     this.#socket.close(CLOSE_TRY_AGAIN_LATER, account.refusal().text);
-    this.#raw.removeAllListeners('data').resume().end();
+    discardInput(this.#raw.removeAllListeners('data'));
+    this.#raw.end();
   }
 
   #end(): void {
