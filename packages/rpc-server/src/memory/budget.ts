@@ -100,10 +100,15 @@ export class Budget {
     return connection;
   }
 
+  /** Whether a standby may open a connection for a client. It may use the memory that `accept` leaves free. */
+  mayDial(): boolean {
+    return this.#fitsTls(0);
+  }
+
   /** Counting the buffers of TLS would refuse clients that fit. So beyond their share, the process is measured. */
-  #fitsTls(): boolean {
+  #fitsTls(spareBytes = MOST[Area.requests] * this.bytes): boolean {
     const isInShare = this.pace.connections * TLS_BYTES < KeptUpTo.connections * this.bytes;
-    return isInShare || this.#freeBytes() > MOST[Area.requests] * this.bytes;
+    return isInShare || this.#freeBytes() > spareBytes;
   }
 
   #tolerate(connection: ConnectionMemory, socket: Duplex): void {

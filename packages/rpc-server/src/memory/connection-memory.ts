@@ -51,6 +51,10 @@ export class ConnectionMemory {
     return addressOf(this.#socket);
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   /** Whether so much is unread that new calls are refused. */
   get isFull(): boolean {
     return this.unsentBytes > SHARE[Area.answers] * this.budget.bytes;

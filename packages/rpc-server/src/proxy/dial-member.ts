@@ -6,9 +6,11 @@ import type { Socket } from 'node:net';
 import type { CallerCertificate } from '../calls/service-table.js';
 import { Http2Client } from '../http2/http2-client.js';
 import type { ReceiveLimits } from '../http2/http2-endpoint.js';
+import type { ConnectionMemory } from '../memory/connection-memory.js';
 import type { DialTls } from '../tls/tls-certificates.js';
+import { type DialFailure, dialForClient } from './client-dial.js';
 import { dialSocket, type ForwardOptions, resetConnection } from './member-socket.js';
-import { type DialEnd, dialStaggered } from './staggered-dial.js';
+import type { DialEnd } from './staggered-dial.js';
 import { verifyHttp2 } from './verified-dial.js';
 
 /** How often a member is asked for a sign of life; it has until the next time to answer. */
@@ -21,13 +23,14 @@ export const MEMBER_LIMITS: ReceiveLimits = {
   connectionWindowBytes: 1024 * 1024,
 };
 
-/** Null if none of them answers. Never rejects. */
+/** Never rejects. */
 export function dialFirst(
+  memory: ConnectionMemory,
   targets: readonly URL[],
   tls: DialTls | undefined,
   options: ForwardOptions & { readonly onDefect: (error: unknown) => void },
   caller?: CallerCertificate,
-): Promise<Http2Client | null> {
+): Promise<Http2Client | DialFailure> {
   return new Promise((resolve) => {
     const dial = (target: URL, end: DialEnd): Socket => {
       const { tcp, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options, (socket) => {
@@ -43,7 +46,7 @@ export function dialFirst(
       });
       return tcp.once('close', end.failed);
     };
-    dialStaggered(targets, dial, () => resolve(null));
+    dialForClient(memory, targets, dial, resolve);
   });
 }
 

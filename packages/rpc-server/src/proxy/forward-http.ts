@@ -19,9 +19,10 @@ import type { CallAccount } from '../memory/call-account.js';
 import { PIPE_BYTES } from '../memory/costs.js';
 import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
+import { dialForClient } from './client-dial.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
 import { countWhilePaused } from './paused-pipe.js';
-import { type DialEnd, dialStaggered } from './staggered-dial.js';
+import type { DialEnd } from './staggered-dial.js';
 import { connectVerified } from './verified-dial.js';
 
 /** Headers of the connection, which are not forwarded (RFC 9110, section 7.6.1). */
@@ -71,28 +72,27 @@ export function forwardRequest(
   const memory = accountOf(request, response);
   response.once('close', () => memory.release());
   if (!memory.open(findMethodByHttpPath(pathOf(request)), 2 * headBytes(request))) {
-    refuse(request, response, memory);
+    refuse(request, response, memory.refusal().text);
     return;
   }
   const arrival = new Arrival(memory);
   if (!arrival.needs(Math.min(Number(request.headers['content-length']) || 0, PIPE_BYTES))) {
-    refuse(request, response, memory);
+    refuse(request, response, memory.refusal().text);
     return;
   }
   request.once('end', () => arrival.end());
   response.once('close', () => arrival.end());
   const dial = (target: URL, end: DialEnd): ClientRequest =>
     passOn(request, response, target, tls, options, end, memory);
-  const dialling = dialStaggered(targets, dial, () => {
-    request.resume();
-    answerUnavailable(request, response, whyNotForwarded(options));
-  });
+  const dialling = dialForClient(memory.connection, targets, dial, (failure) =>
+    refuse(request, response, failure === 'no-memory' ? memory.refusal().text : whyNotForwarded(options)),
+  );
   response.on('close', dialling.destroy);
 }
 
-function refuse(request: IncomingMessage, response: ServerResponse, memory: CallAccount): void {
+function refuse(request: IncomingMessage, response: ServerResponse, text: string): void {
   request.resume();
-  answerUnavailable(request, response, memory.refusal().text);
+  answerUnavailable(request, response, text);
 }
 
 /** Nothing is sent before the connection is open and verified. */

@@ -28,6 +28,7 @@ import type { HeaderMap } from '../http2/request-headers.js';
 import { memoryOf } from '../memory/client-memory.js';
 import type { ConnectionMemory } from '../memory/connection-memory.js';
 import type { DialTls } from '../tls/tls-certificates.js';
+import type { DialFailure } from './client-dial.js';
 import { carriesCredentials } from './credentials.js';
 import { dialFirst, MEMBER_LIMITS } from './dial-member.js';
 import { ForwardedStream, type StreamOwner } from './forwarded-stream.js';
@@ -98,9 +99,9 @@ export class Http2Forwarding {
 interface Upstream {
   /** The member that was tried first. */
   readonly preferred: URL | undefined;
-  readonly dialled: Promise<Http2Client | null>;
-  /** Undefined during the dial; null if no member answered. */
-  member?: Http2Client | null;
+  readonly dialled: Promise<Http2Client | DialFailure>;
+  /** Undefined during the dial. */
+  member?: Http2Client | DialFailure;
 }
 
 /** One connection of a client, with one connection to a member for all new calls. */
@@ -205,10 +206,16 @@ class ForwardedClient implements Http2Host, StreamOwner {
     }
     const known = this.#upstream;
     const { member, dialled } = known !== null && isCurrent(known, targets) ? known : this.#dial(targets);
-    const begin = (to: Http2Client | null): void => {
-      const refusal = to === null ? whyNotForwarded(this.#deps) : (this.#caller?.refusalAt(to.target) ?? null);
-      if (to !== null && (refusal === null || !needsCertificate(headers))) forwarded.begin(to);
-      else if (refusal !== null) forwarded.fail(refusal);
+    const begin = (to: Http2Client | DialFailure): void => {
+      if (to === 'no-memory') {
+        forwarded.refuse();
+      } else if (typeof to === 'string') {
+        forwarded.fail(whyNotForwarded(this.#deps));
+      } else {
+        const refusal = this.#caller?.refusalAt(to.target) ?? null;
+        if (refusal === null || !needsCertificate(headers)) forwarded.begin(to);
+        else forwarded.fail(refusal);
+      }
     };
     if (member === undefined) void dialled.then(begin);
     else begin(member);
@@ -222,14 +229,14 @@ class ForwardedClient implements Http2Host, StreamOwner {
 
   /** Open calls, and those that wait for the former dial, stay with the former member until they end. */
   #dial(targets: readonly URL[]): Upstream {
-    void this.#upstream?.dialled.then((former) => former?.closeWhenIdle());
+    void this.#upstream?.dialled.then((former) => typeof former === 'string' || former.closeWhenIdle());
     const upstream: Upstream = {
       preferred: targets[0],
-      dialled: dialFirst(targets, this.#deps.tls, this.#deps, this.#caller),
+      dialled: dialFirst(this.memory, targets, this.#deps.tls, this.#deps, this.#caller),
     };
     void upstream.dialled.then((member) => {
       upstream.member = member;
-      if (member !== null) this.#members = [...this.#members.filter(({ destroyed }) => !destroyed), member];
+      if (typeof member !== 'string') this.#members = [...this.#members.filter(({ destroyed }) => !destroyed), member];
       if (this.#gone) this.#leaveMembers();
     });
     this.#upstream = upstream;
@@ -247,7 +254,7 @@ class ForwardedClient implements Http2Host, StreamOwner {
  */
 function isCurrent({ preferred, member }: Upstream, targets: readonly URL[]): boolean {
   if (member === undefined) return isSame(preferred, targets[0]);
-  if (member === null || !member.acceptsRequests) return false;
+  if (typeof member === 'string' || !member.acceptsRequests) return false;
   if (isSame(member.target, targets[0])) return true;
   return isSame(preferred, targets[0]) && targets.some((target) => isSame(target, member.target));
 }

@@ -14,10 +14,11 @@ import { memoryOf } from '../memory/client-memory.js';
 import { CONNECTION_BYTES } from '../memory/costs.js';
 import { CHAIN_HEADER } from '../tls/certificate-relay.js';
 import type { DialTls } from '../tls/tls-certificates.js';
+import { dialForClient } from './client-dial.js';
 import { forwardedHeaders } from './forward-http.js';
 import { type ForwardOptions, whyNotForwarded } from './member-socket.js';
 import { countWhilePaused } from './paused-pipe.js';
-import { type DialEnd, type Dialling, dialStaggered } from './staggered-dial.js';
+import type { DialEnd, Dialling } from './staggered-dial.js';
 import { dialVerified } from './verified-dial.js';
 
 const FINAL_BINARY_FRAME = 0x82;
@@ -61,9 +62,10 @@ export function forwardUpgrade(
   const memory = new CallAccount(memoryOf(socket));
   const { connection } = memory;
   socket.once('close', () => memory.release());
+  const refuse = (text: string): void => closeWith(socket, rawHttpResponse('503 Service Unavailable', text));
   // For the connection to the member.
   if (connection.isSurplus || !memory.keep(CONNECTION_BYTES)) {
-    closeWith(socket, rawHttpResponse('503 Service Unavailable', memory.refusal().text));
+    refuse(memory.refusal().text);
     return pipe;
   }
   // The frames are not read here, and the calls may have a token. So even a member that ignores the certificate gets them.
@@ -92,8 +94,8 @@ export function forwardUpgrade(
     return dialVerified(target, tls, options, { verified, failed: end.failed });
   };
   socket.on('error', () => socket.destroy());
-  const dialling = dialStaggered(targets, dial, () =>
-    closeWith(socket, rawHttpResponse('503 Service Unavailable', whyNotForwarded(options))),
+  const dialling = dialForClient(connection, targets, dial, (failure) =>
+    refuse(failure === 'no-memory' ? memory.refusal().text : whyNotForwarded(options)),
   );
   socket.once('close', dialling.destroy);
   return pipe;

@@ -80,12 +80,12 @@ export class ForwardedStream implements ClientRequest {
     let headerBytes = 0;
     for (const name in this.#headers) headerBytes += name.length + (this.#headers[name]?.length ?? 0);
     if (this.#memory.open(this.#method, headerBytes)) return true;
-    this.#refuse();
+    this.refuse();
     return false;
   }
 
-  /** The member has no whole request yet, so nothing has changed. */
-  #refuse(): void {
+  /** Refuses the call for lack of memory. The member has no whole request yet, so nothing has changed. */
+  refuse(): void {
     this.#end(this.#memory.refusal().text, '');
     this.#cancel();
   }
@@ -164,7 +164,7 @@ export class ForwardedStream implements ClientRequest {
 
   #send(chunk: Buffer): void {
     if (this.#stream.localEnded) return;
-    if (!this.#hold(chunk)) this.#refuse();
+    if (!this.#hold(chunk)) this.refuse();
     else if (this.#call === null) this.#waiting.push(chunk);
     else if (this.#call.sendData(chunk)) this.#passedOn();
     else this.#stream.pauseReading();
