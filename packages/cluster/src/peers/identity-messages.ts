@@ -20,7 +20,7 @@ export function describeOther(own: OwnCluster, report: ClusterReport): string {
     return `the members that answer are cluster ${report.clusterId}, which was recovered from cluster ${own.clusterId} without this machine`;
   if (own.clusterId === report.clusterId)
     return `cluster ${own.clusterId} was bootstrapped or restored twice, and the members that answer have other data than this machine knows`;
-  return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were bootstrapped or restored separately, or not from the same snapshot file with the same release of ctl`;
+  return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were bootstrapped or restored separately, or not from the same snapshot file by the same release`;
 }
 
 interface Place {
