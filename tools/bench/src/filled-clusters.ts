@@ -19,7 +19,7 @@ const KEYS_A_TXN = 100;
 /** With these flags and so many entries, both servers compact their log, so that a learner needs a snapshot. */
 const FLAGS = [...LARGE, '--snapshot-count=5000'];
 const LAST_PUTS = 15_000;
-/** A cluster is at rest if it uses less than this share of a core for this time. */
+/** A cluster is at rest if its members use less than this share of a core each for this time. A scrubber's pass fits. */
 const REST_SHARE = 0.08;
 const REST_MS = 500;
 
@@ -56,7 +56,7 @@ export async function untilAtRest(cluster: TestCluster): Promise<void> {
   await waitUntil('the members are at rest', async () => {
     const beforeMs = totalCpuMs(pids);
     await delay(REST_MS);
-    return totalCpuMs(pids) - beforeMs < REST_SHARE * REST_MS;
+    return totalCpuMs(pids) - beforeMs < pids.length * REST_SHARE * REST_MS;
   });
   await promisify(execFile)('sync');
 }

@@ -64,7 +64,7 @@ export async function benchControlPlanes(
       addPeakMemory(comparison, subjects, NAME);
       for (const { name, cluster, plane, nodes } of subjects) {
         plane.check();
-        comparison.addFailures(name, NAME, nodes.failures);
+        comparison.addFailures(name, NAME, nodes.failures + (await refusedCalls(cluster)));
         // Controllers merge changes as timing allows, so this shows whether the sides did the same work.
         const { revision, term } = await cluster.status(await cluster.leader());
         print(`  ${name}: ${nodes.pods.length} pods, revision ${revision}, term ${term}`);
@@ -80,6 +80,17 @@ async function startKubernetes(name: string, cluster: TestCluster, scale: number
   await nodes.start(Math.ceil(NODES * scale));
   const workload = new Workload(plane, nodes, Math.ceil(REPLICAS * scale));
   return { name, pids: pidsOf(cluster.members), cluster, plane, nodes, workload };
+}
+
+/** The API server retries a call that a member has refused for lack of memory, so only the members know of it. */
+async function refusedCalls({ kind, members }: TestCluster): Promise<number> {
+  if (kind === 'etcd') return 0;
+  let refused = 0;
+  for (const { clientUrl } of members) {
+    const metrics = await (await fetch(`${clientUrl}/metrics`)).text();
+    refused += Number(/^understudy_client_memory_refusals_total (\d+)$/m.exec(metrics)?.[1] ?? 0);
+  }
+  return refused;
 }
 
 async function takeStep({ workload }: Kubernetes, span: number): Promise<void> {
