@@ -33,7 +33,7 @@ import {
 import { runFirstStep, runTask, type Task } from '@understudy/protocol/internal';
 import type { Call, ServiceTableBuilder, Streamable } from '@understudy/rpc-server';
 import { commands, type Refusal } from '@understudy/state-machine';
-import { type AnswerMemory, withAnswerMemory } from '../member/answer-memory.js';
+import { AnswerMemory, withAnswerMemory } from '../member/answer-memory.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { proposeWrite } from './propose-write.js';
@@ -51,6 +51,8 @@ const INCOMPLETE_RESPONSE: RpcStatus = {
   retryable: true,
   outcome: 'unknown',
 };
+
+const NO_BOUND: ReadBound = {};
 
 type Succeeded<O> = Extract<O, { readonly ok: true }>;
 
@@ -108,16 +110,26 @@ async function range(member: Member, request: RangeRequest, call: Call): Promise
   const beganMs = performance.now();
   let readMs: number | null = null;
   try {
-    const answer = await withAnswerMemory(member.memory, call, async (memory) => {
-      const bound = await readBound(member, request.serializable, call);
+    // Like `withAnswerMemory`, whose promises would add a twentieth to the cost of a get.
+    for (const memory = new AnswerMemory(member.memory, call); ;) {
+      let bound = NO_BOUND;
+      if (request.serializable) bound = await readBound(member, true, call);
+      else await member.readBarrier(call);
       readMs = performance.now();
-      // Ranges that may be long are read in pieces, at one revision.
-      return request.rangeEnd.length === 0
-        ? runFirstStep(call, () => readKey(member, request, bound, memory))
-        : runTask(call, readKeys(member, request, bound, memory));
-    });
-    operations.ranged(true, beganMs, readMs);
-    return answer;
+      try {
+        // Ranges that may be long are read in pieces, at one revision.
+        const read =
+          request.rangeEnd.length === 0
+            ? runFirstStep(call, () => readKey(member, request, bound, memory))
+            : runTask(call, readKeys(member, request, bound, memory));
+        const answer = read instanceof Promise ? await read : read;
+        memory.trim();
+        operations.ranged(true, beganMs, readMs);
+        return answer;
+      } catch (error) {
+        await memory.prepareRetry(error);
+      }
+    }
   } catch (error) {
     operations.ranged(false, beganMs, readMs);
     throw error;

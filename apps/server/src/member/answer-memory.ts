@@ -6,7 +6,7 @@ import type { Allowance } from '@understudy/mvcc';
 import type { Call, CallMemory } from '@understudy/rpc-server';
 import type { MemoryBudget } from './memory-budget.js';
 
-/** Ends an attempt of `withAnswerMemory`. */
+/** Ends an attempt to build an answer. */
 const BUSY = new Error('the memory for answers is in use');
 
 export class AnswerMemory implements Allowance {
@@ -39,7 +39,7 @@ export class AnswerMemory implements Allowance {
     return true;
   }
 
-  /** Like `take`, within an attempt of `withAnswerMemory`. Let what it throws pass. */
+  /** Like `take`, within an attempt whose error goes to `prepareRetry`. Let what it throws pass. */
   demand(bytes: number): void {
     if (!this.take(bytes)) throw BUSY;
   }
@@ -67,6 +67,12 @@ export class AnswerMemory implements Allowance {
     return undefined;
   }
 
+  /** Sets aside twice the memory at which an attempt has ended. Throws `error` if it has ended for another reason. */
+  prepareRetry(error: unknown): Promise<void> | undefined {
+    if (error !== BUSY) throw error;
+    return this.reserve(Math.max(this.wantedBytes, Math.min(2 * this.wantedBytes, this.maxBytes)));
+  }
+
   /** Gives back what was set aside and not used. */
   trim(): void {
     if (this.#heldBytes > this.#usedBytes) this.#budget?.give(this.#heldBytes - this.#usedBytes);
@@ -74,7 +80,7 @@ export class AnswerMemory implements Allowance {
   }
 }
 
-/** Runs a read until its answer has fitted. Each further attempt has twice the memory at which the last one ended. */
+/** Runs a read until its answer has fitted. */
 export async function withAnswerMemory<Answer>(
   limits: Pick<MemoryBudget, 'maxAnswerBytes' | 'answerTooLarge'>,
   call: Pick<Call, 'memory'>,
@@ -87,9 +93,7 @@ export async function withAnswerMemory<Answer>(
       memory.trim();
       return answer;
     } catch (error) {
-      if (error !== BUSY) throw error;
-      const { wantedBytes, maxBytes } = memory;
-      await memory.reserve(Math.max(wantedBytes, Math.min(2 * wantedBytes, maxBytes)));
+      await memory.prepareRetry(error);
     }
   }
 }
