@@ -58,32 +58,45 @@ export function base64(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
 }
 
+interface MessageShape {
+  /** An optional field also appears under its own name. */
+  readonly withPlainNames?: boolean;
+  /** Whether the field of this name appears if it is 0 or false. Default: none does. */
+  readonly keepsZero?: (name: string) => boolean;
+}
+
 /** A message under the names of its .proto; empty fields are left out, a oneof is an object named after it. */
 export function messageValue<T extends object>(
   type: MessageType<T>,
   message: T,
-  withPlainNames = false,
+  shape: MessageShape = {},
 ): { [name: string]: JsonValue } {
   const values = message as Readonly<Record<string, unknown>>;
   const out: { [name: string]: JsonValue } = {};
   for (const field of type.fields) {
     const given = values[field.localName];
-    if (isEmpty(given)) continue;
+    if (isZero(given) ? shape.keepsZero?.(field.name) !== true : isEmpty(given)) continue;
     const nested = field.messageType?.();
+    // A header has 0 for what its sender does not know.
+    const inner = field.name === 'header' ? {} : shape;
     const one = (item: unknown): JsonValue =>
-      nested === undefined ? scalar(item) : messageValue(nested, item as object, withPlainNames);
+      nested === undefined ? scalar(item) : messageValue(nested, item as object, inner);
     const value = Array.isArray(given) ? listOf(given, one) : one(given);
     // The schema models `optional` as a oneof of one field. Scripts rely on that shape only for scalars.
     const isOptionalMessage = nested !== undefined && field.oneof === `_${field.name}`;
     if (field.oneof === undefined || isOptionalMessage) out[field.name] = value;
     else out[capitalized(field.oneof)] = { [camelCase(field.name)]: value };
-    if (withPlainNames) out[field.name] = value;
+    if (shape.withPlainNames) out[field.name] = value;
   }
   return out;
 }
 
+function isZero(value: unknown): boolean {
+  return value === false || value === 0 || value === 0n;
+}
+
 function isEmpty(value: unknown): boolean {
-  if (value === undefined || value === false || value === 0 || value === 0n || value === '') return true;
+  if (value === undefined || value === '') return true;
   return (Array.isArray(value) || value instanceof Uint8Array) && value.length === 0;
 }
 

@@ -11,6 +11,8 @@ export interface Report<T extends object = object> {
   readonly answer: T;
   /** The first word of the status headline. If set, the JSON also has each optional field under its plain name. */
   readonly health?: string;
+  /** For an answer that is only partly known: the fields in which 0 and false are real values. Default: all. */
+  readonly knownZeros?: readonly string[];
   /** For people. */
   readonly lines: readonly string[];
   readonly tables: readonly Table[];
@@ -31,8 +33,10 @@ export function printReportTables({ tables }: Report, line: WriteText, columns: 
   for (const { titles, rows } of tables) for (const text of textTable(titles, rows, columns)) line(text);
 }
 
-export function printReportJson({ type, answer, health }: Report, line: WriteText): void {
-  line(stringify(health === undefined ? messageValue(type, answer) : { ...messageValue(type, answer, true), health }));
+export function printReportJson({ type, answer, health, knownZeros }: Report, line: WriteText): void {
+  const keepsZero = (name: string): boolean => knownZeros?.includes(name) ?? true;
+  const fields = messageValue(type, answer, { withPlainNames: health !== undefined, keepsZero });
+  line(stringify(health === undefined ? fields : { ...fields, health }));
 }
 
 /** One field a line, under its path: `"members.0.name" : "n1"`. Fields that are empty are left out. */

@@ -58,6 +58,7 @@ export function leaderlessReport(
   return {
     type: ClusterStatusResponse,
     answer,
+    knownZeros: ['failure_tolerance', 'answering_voters', 'slack', 'answers'],
     health: status.leader === 0 ? headline(state).level : 'Unknown',
     lines,
     tables: [machines, ...measured.map(([, table]) => table)],
