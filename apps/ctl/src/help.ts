@@ -18,6 +18,7 @@ const TOPICS: Readonly<Record<string, readonly string[]>> = {
     'move-leader',
     'drain',
     'leave',
+    'ok-to-stop',
     'cluster',
   ],
   ' Automation:': ['policy', 'plan', 'events', 'pause', 'resume'],

@@ -22,6 +22,7 @@ import { addMirrorCommand } from './commands/make-mirror.js';
 import { addMemberCommands } from './commands/member.js';
 import { addMigrateCommands } from './commands/migrate.js';
 import { addMoveLeaderCommand } from './commands/move-leader.js';
+import { addOkToStopCommand } from './commands/ok-to-stop.js';
 import { addPreviews } from './commands/previews.js';
 import { addRecoverCommand } from './commands/recover.js';
 import { addRoleCommands } from './commands/role.js';
@@ -102,6 +103,7 @@ function addOtherCommands(program: Command, context: RunContext): void {
   addCompletionCommands(program, context);
   addLadderCommands(program, context);
   addLeaveCommand(program, context);
+  addOkToStopCommand(program, context);
   addWalCommands(program, context);
   addRecoverCommand(program, context);
   addVersionCommand(program, context);

@@ -13,6 +13,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/named-standby.test.ts',
   'apps/ctl/test/e2e/new-member.test.ts',
   'apps/ctl/test/e2e/observing.test.ts',
+  'apps/ctl/test/e2e/ok-to-stop.test.ts',
   'apps/ctl/test/e2e/outcome.test.ts',
   'apps/ctl/test/e2e/process.test.ts',
   'apps/ctl/test/e2e/recover-behind-backups.test.ts',

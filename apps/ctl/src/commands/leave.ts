@@ -1,6 +1,5 @@
 // The command `leave`: a member hands over leadership and vote, and its process ends.
 import type { Client } from '@understudy/client';
-import { parseLongDuration } from '@understudy/membership';
 import { CancelLeaveResponse, LeaveResponse } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { completeWith } from '../completed-arguments.js';
@@ -10,8 +9,8 @@ import { memberIdOf } from '../member-argument.js';
 import { hexId } from '../output/byte-text.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 import { retireStandby } from '../standby-argument.js';
+import { waitFlagMs } from '../wait-flag.js';
 
-const MAX_WAIT_MS = 86_400_000;
 const CONFIRM_MS = 1000;
 
 export function addLeaveCommand(program: Command, context: RunContext): void {
@@ -28,7 +27,7 @@ export function addLeaveCommand(program: Command, context: RunContext): void {
   completeWith(command, 'member');
   command.action(async ([word, ...more]: string[], { wait, cancel }: { wait: string; cancel?: boolean }) => {
     if (!word || more.length > 0) throw badArgs('leave command needs 1 argument: the name or id of a member');
-    const waitMs = leaveWaitMs(wait);
+    const waitMs = waitFlagMs(wait);
     const run = async (scope: CommandScope): Promise<void> => {
       const id = await memberIdOf(scope.client, word, retireStandby(word));
       await (cancel ? cancelLeave(scope, id) : leave(scope, context.io, id, waitMs, wait));
@@ -68,10 +67,4 @@ async function cancelLeave({ client, printer }: CommandScope, id: number): Promi
   const answer = await client.ladder.cancelLeave(id);
   if (answer.left) throw new CtlError(ExitCode.error, `member ${hexId(id)} has left already`);
   printer.report({ type: CancelLeaveResponse, answer, lines: [`Member ${hexId(id)} stays`], tables: [] });
-}
-
-export function leaveWaitMs(wait: string): number {
-  const waitMs = Math.ceil(parseLongDuration(wait) ?? 0);
-  if (waitMs >= 1 && waitMs <= MAX_WAIT_MS) return waitMs;
-  throw badArgs(`--wait: ${JSON.stringify(wait)} is not a duration from 1ms to 24h; write 30s or 5m`);
 }

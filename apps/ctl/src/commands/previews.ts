@@ -12,7 +12,7 @@ import { visible } from '../output/visible-text.js';
 import { type RunContext, withClient } from '../run-context.js';
 import { policyWords } from '../setting-argument.js';
 import { successorNamed } from '../standby-argument.js';
-import { leaveWaitMs } from './leave.js';
+import { waitFlagMs } from '../wait-flag.js';
 import { type AddFlags, roleWord } from './member.js';
 
 interface Flags extends AddFlags {
@@ -69,7 +69,7 @@ const SCENARIOS: Readonly<Record<string, (words: readonly string[], flags: Flags
   leave: (words, flags) => {
     if (flags.cancel === true) throw badArgs('leave --cancel has no preview: the member stays as it is');
     const { command } = on('leave')(words, flags);
-    return { command: { ...command, type: 'leave', waitMs: leaveWaitMs(flags.wait ?? '') } };
+    return { command: { ...command, type: 'leave', waitMs: waitFlagMs(flags.wait ?? '') } };
   },
   'standby approve': on('approve'),
   'standby remove': on('remove-standby'),

@@ -161,25 +161,26 @@ describeManual('upgrades and recovery', () => {
   it.skipIf(lacksReleases())('upgrades from the last release, and rolls back', async () => {
     const former = await releasedServer(LAST_RELEASE);
     const operator = await Operator.of(3);
-    const next = read('upgrade.md');
-    const [upgrade, check, goBack] = [next().commands, next().commands, next().commands];
+    const next = read('upgrade.md', 'Upgrade');
+    const [upgrade, mayStop] = [next().commands, next()];
+    const goBack = read('upgrade.md', 'Roll back')().commands;
     async function install(n: number, block: string, release: 'this' | 'last'): Promise<void> {
       const asked = await operator.run(n, `sudo() { echo "$@"; }\n${block}`);
       expect(asked).toContain(release === 'this' ? `-${manifest.version}.tgz` : '.tgz');
       if (release === 'this') operator.installed.delete(n);
       else operator.installed.set(n, former);
+      await (n === 2 ? operator.follow(mayStop) : operator.run(n, mayStop.commands.replace('n2', `n${n}`)));
       await operator.server(n).stop();
       await operator.follow(START_PLAIN, { on: [n] });
-      await operator.sees(n, /^ok\n/, check.replace('10.0.0.1', `10.0.0.${n}`));
       await operator.run(n, `ctl put count/${operator.process(n).pid} x`);
     }
     for (const n of [1, 2, 3]) operator.installed.set(n, former);
     await operator.follow(START_PLAIN);
 
     for (const n of [1, 2, 3]) await install(n, upgrade, 'this');
-    await operator.sees(1, /the cluster has version \d+, not yet \d+/, check);
+    await operator.sees(1, /the cluster has version \d+, not yet \d+/);
     for (const n of [3, 1, 2]) await install(n, goBack, 'last');
-    expect(await operator.follow(check)).not.toContain('not yet');
+    expect(await operator.run(1, 'ctl status')).not.toContain('not yet');
     expect(JSON.parse(await operator.run(1, 'ctl get count/ --prefix -w json'))).toMatchObject({ count: 6 });
   });
 

@@ -15,6 +15,7 @@ import { addressProblems } from '../../member-urls.js';
 import { backupLines } from '../backup-status.js';
 import { hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
+import { outOfSync } from './member-condition.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
 import { performanceSections, withPerformance } from './performance.js';
 import { releaseLines } from './releases.js';
@@ -135,27 +136,11 @@ function machineTable(all: readonly LadderMember[], standbys: readonly StandbyEn
 
 function memberState(member: LadderMember): string {
   return [
-    condition(member),
+    outOfSync(member) ?? 'in sync',
     ...(member.answers && member.verdict?.state === 'unfit' ? ['not eligible'] : []),
     ...(member.draining ? ['draining'] : []),
     ...(member.alarms?.includes('flapping') ? ['flapping'] : []),
   ].join(', ');
-}
-
-function condition(member: LadderMember): string {
-  const { started, answers, silentMs, replication, snapshotSent, snapshotSize, recovering, closeMs, lag } = member;
-  if (member.fault) return member.fault.replaceAll('-', ' ');
-  if (replication === 'snapshot' && (answers || snapshotSent > 0)) {
-    // The size is an estimate.
-    return snapshotSize === 0
-      ? 'snapshot'
-      : `snapshot ${Math.min(99, Math.floor((100 * snapshotSent) / snapshotSize))}%`;
-  }
-  if (!answers) return started ? `unreachable for ${age(silentMs)}` : 'not started';
-  if (member.waitsFor) return `copies after ${member.waitsFor}`;
-  if (recovering) return 'recovering';
-  if (member.slow) return 'slow';
-  return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
 }
 
 function drainedLines({ standbys, problems }: ClusterState): string[] {
