@@ -21,13 +21,15 @@ function lazily(load, names) {
     if (!names.includes(name.replace('node:', ''))) return load(name);
     let loaded;
     const exported = () => (loaded ??= load(name));
-    return new Proxy(
+    const lazy = new Proxy(
       {},
       {
-        get: (_target, key) => exported()[key],
-        ownKeys: () => Object.keys(exported()),
-        getOwnPropertyDescriptor: (_target, key) => ({ value: exported()[key], enumerable: true, configurable: true }),
+        // For a default import, the bundler asks for `__esModule` and copies the keys. It finds none, and so loads nothing.
+        get: (_target, key) => (key === '__esModule' ? undefined : exported()[key]),
+        // That copy has the same prototype, through which it gets the exports.
+        getPrototypeOf: () => lazy,
       },
     );
+    return lazy;
   };
 }
