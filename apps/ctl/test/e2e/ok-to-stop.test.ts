@@ -14,17 +14,21 @@ const ctl = (args: readonly string[], options?: CaptureOptions): Promise<Capture
   capture([`--endpoints=${leader.clientUrl}`, '--command-timeout=20s', ...args], options);
 const ask = (...args: string[]): Promise<Captured> => ctl(['ok-to-stop', ...args]);
 
-async function begin(voters: number): Promise<void> {
-  cluster = await TestCluster.start({ voters, flags: FLAGS });
+async function begin(voters: number, flags = FLAGS): Promise<void> {
+  cluster = await TestCluster.start({ voters, flags });
   leader = await cluster.leader();
   followers = cluster.members.filter((member) => member !== leader);
+}
+
+async function addMachine(name: string): Promise<void> {
+  (await cluster.prepareMachine(name)).process.start();
+  await waitUntil(`${name} is listed`, async () => (await ctl(['status'])).stdout.includes(`\n  ${name} `));
 }
 
 describe('with three voters and a standby', { timeout: 180_000 }, () => {
   beforeAll(async () => {
     await begin(3);
-    (await cluster.prepareMachine('n4')).process.start();
-    await waitUntil('n4 is a standby', async () => (await ctl(['standby', 'list'])).stdout.includes('n4'));
+    await addMachine('n4');
   }, 180_000);
   afterAll(() => cluster?.stop());
 
@@ -79,6 +83,16 @@ describe('with three voters and a standby', { timeout: 180_000 }, () => {
     });
   });
 
+  it('refuses if another machine answers at the URL of a voter', async () => {
+    const [misled, asked] = followers as [TestMember, TestMember];
+    await misled.process.stop();
+    misled.process.start([`--advertise-client-urls=${leader.clientUrl}`]);
+    const stderr = expect.stringContaining(`${misled.name} does not serve a read (another machine answers at`);
+    await waitUntil('it has published that URL', async () => {
+      expect(await ask(asked.name)).toMatchObject({ code: 1, stderr });
+    });
+  });
+
   it('refuses without a leader, and the status then has a tolerance of 0 and no unknown field', async () => {
     await Promise.all(followers.map(({ process }) => process.end('SIGKILL')));
     expect(await ask('n4', '--command-timeout=1s')).toMatchObject({ code: 1, stdout: '' });
@@ -101,5 +115,27 @@ describe('with five voters', { timeout: 180_000 }, () => {
     await down.process.stop();
     expect(await ask(asked.name)).toMatchObject({ code: 1, stderr: expect.stringContaining(down.name) });
     expect(await ask(asked.name, down.name, '--wait=1m')).toMatchObject({ code: 0 });
+  });
+});
+
+describe('while the leader changes the members', { timeout: 180_000 }, () => {
+  beforeAll(() => begin(2, ['--election-timeout=3000', '--policy=activeSize=3']), 180_000);
+  afterAll(() => cluster?.stop());
+
+  it('waits for a voter that the leader plans for', async () => {
+    expect(await ask('n1', '--wait=1h')).toMatchObject({ code: 1, stderr: expect.stringMatching(/^Error: /) });
+    await addMachine('n3');
+    const stderr = expect.stringMatching(/^waiting: 1 of 2 voters would be left/);
+    expect(await ask('n1', '--wait=2m')).toMatchObject({ code: 0, stderr });
+  });
+
+  it('waits for an unknown name just after a removal, since that machine may return as a standby', async () => {
+    await addMachine('n4');
+    await ctl(['drain', 'n3']);
+    await waitUntil('the leader has removed n3', async () => {
+      const stderr = expect.stringMatching(/^waiting: no machine has the name or id "n9"/);
+      expect(await ask('n9', '--wait=500ms')).toMatchObject({ code: 1, stderr });
+    });
+    expect(await ask('n3', '--wait=1m')).toMatchObject({ code: 0 });
   });
 });
