@@ -27,6 +27,7 @@ export type {
 export { type RevisionRaise, recoveredRevision, revisionFloor } from './history/recovered-revision.js';
 export type { HashSteps, HashWalk, KvHash } from './history/state-hash.js';
 export type { LeaseView } from './key-index/lease-table.js';
+export type { PrefixSize } from './key-index/prefix-sizes.js';
 export type { LeaseCheckpoint, Lessor } from './leases/lessor.js';
 export type { OpenOutcome } from './mvcc.js';
 export { Mvcc } from './mvcc.js';

@@ -1,5 +1,7 @@
 /** The size of the state and its pending work, for flush policies, quotas and metrics. */
 import type { Compaction } from './history/compaction.js';
+import { sizeOfTombstones } from './records/version-record.js';
+import { deletedKeys } from './requests/key-counts.js';
 import type { KvState } from './state/kv-state.js';
 import type { WatchHub } from './watch/watch-hub.js';
 
@@ -10,6 +12,8 @@ export interface MvccStats {
   readonly records: number;
   /** Bytes of all records, flushed or not, before the store's own compression and overhead. */
   readonly bytes: number;
+  /** The part of `bytes` for the last tombstone of each deleted key. Only a compaction at a later revision frees it. */
+  readonly tombstoneBytes: number;
   /** Bytes of the records that are only in memory. For the host's flush policy. */
   readonly unflushedBytes: number;
   readonly unflushedRecords: number;
@@ -38,6 +42,7 @@ export function statsOf(state: KvState, hub: WatchHub, compaction: Compaction): 
     keys: state.index.live,
     records: state.records,
     bytes: state.bytes,
+    tombstoneBytes: sizeOfTombstones(deletedKeys(state), state.index.deadNameBytes),
     unflushedBytes: state.log.bytes,
     unflushedRecords: state.log.records,
     pendingDeletes: compaction.pendingDeletes,

@@ -20,6 +20,7 @@ import { Compaction } from './history/compaction.js';
 import { Hashes } from './history/hashes.js';
 import type { HashSteps, HashWalk, KvHash } from './history/state-hash.js';
 import { Lease, type LeaseView } from './key-index/lease-table.js';
+import { largestPrefixes, type PrefixSize } from './key-index/prefix-sizes.js';
 import { Lessor } from './leases/lessor.js';
 import { type MvccStats, statsOf } from './mvcc-stats.js';
 import { piecesOf } from './records/record-ranges.js';
@@ -415,6 +416,11 @@ export class Mvcc {
    */
   measureWrite(request: TxnRequest, maxBytes: number, countsDeletions = false): Generator<undefined, WriteSize> {
     return measureWrite(this.state, request, maxBytes, countsDeletions);
+  }
+
+  /** The size of all keys, then of up to ten prefixes, largest first. It works in short steps, and reads no value. */
+  largestPrefixes(): Generator<undefined, PrefixSize[]> {
+    return largestPrefixes(this.state.index);
   }
 
   stats(): MvccStats {

@@ -35,6 +35,11 @@ export function tombstoneSize({ keyLength }: KeySource): number {
   return KEY_AT + keyLength;
 }
 
+/** The size of `count` tombstones whose keys have `keyBytes` together. */
+export function sizeOfTombstones(count: number, keyBytes: number): number {
+  return count * KEY_AT + keyBytes;
+}
+
 /** Writes `putSize` bytes to `target` from `at` on. Returns the checksum, as an int32. */
 export function encodePut(
   target: Buffer,

@@ -8,6 +8,8 @@ export type AlarmType = (typeof AlarmType)[keyof typeof AlarmType];
 export interface Alarm {
   readonly memberId: number;
   readonly type: AlarmType;
+  /** Set if only a member has raised it, for lack of capacity. Absent if an operator has, or if that is unknown. */
+  readonly origin?: 'member';
 }
 
 export class AlarmTable {
@@ -25,11 +27,13 @@ export class AlarmTable {
     return false;
   }
 
-  /** Null if the type is unknown. Raising an alarm again has no effect. */
-  raise(memberId: number, type: number): Alarm | null {
+  /** Null if the type is unknown. An alarm that is raised already keeps its origin only if this one is the same. */
+  raise(memberId: number, type: number, origin?: Alarm['origin']): Alarm | null {
     if (type !== AlarmType.noSpace && type !== AlarmType.corrupt) return null;
-    const alarm: Alarm = { memberId, type };
-    if (this.rows.get(nameOf(alarm)) === undefined) this.rows.set(nameOf(alarm), alarm);
+    const alarm: Alarm = { memberId, type, ...(origin && { origin }) };
+    const raised = this.rows.get(nameOf(alarm));
+    if (raised !== undefined && (raised.origin === undefined || raised.origin === origin)) return raised;
+    this.rows.set(nameOf(alarm), alarm);
     return alarm;
   }
 
