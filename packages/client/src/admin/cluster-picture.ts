@@ -5,7 +5,7 @@ import type { ClientError } from '../contracts/client-error.js';
 /** The cluster at one moment, and its recent past. */
 export interface ClusterPicture {
   readonly state: ClusterState;
-  /** The last 500 events, oldest first. The same array is reused until a new event arrives. */
+  /** The last 500 events, and up to as many deletions, oldest first. The same array is reused until a new event arrives. */
   readonly events: readonly ClusterEvent[];
   /** The last ten minutes of each member's metrics, for up to twelve members. */
   readonly series: readonly MemberSeries[];
@@ -27,11 +27,18 @@ export function nextPicture(
   const stays = ({ id }: MemberSeries): boolean => state.status?.members.some((member) => member.id === id) === true;
   return {
     state,
-    events: events.length === 0 ? last.events : [...last.events, ...events].slice(-EVENTS_KEPT),
+    events: events.length === 0 ? last.events : latest([...last.events, ...events]),
     series: series.length === 0 ? last.series : extended(last.series.filter(stays), series),
     endpoint,
     lost: undefined,
   };
+}
+
+/** Deletions are counted apart, so that they displace no other event. */
+function latest(events: readonly ClusterEvent[]): ClusterEvent[] {
+  const deletions = events.filter(({ deletion }) => deletion !== undefined).slice(-EVENTS_KEPT);
+  const others = events.filter(({ deletion }) => deletion === undefined).slice(-EVENTS_KEPT);
+  return [...deletions, ...others].sort((a, b) => a.sequence - b.sequence);
 }
 
 function extended(known: readonly MemberSeries[], added: readonly MemberSeries[]): MemberSeries[] {

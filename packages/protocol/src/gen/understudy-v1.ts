@@ -137,6 +137,8 @@ export interface ClusterStatusResponse {
   /** operator, leader or replicas; absent while activeSize is auto */
   sizeChosenBy?: string | undefined;
   security?: ClusterSecurity | undefined;
+  /** only in observations of root, while the database is nearly full */
+  largestPrefixes?: PrefixSizeList | undefined;
 }
 
 export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
@@ -168,6 +170,7 @@ export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
   if (m.linksAgeMs !== undefined) n += 2 + sizeOfUint64(m.linksAgeMs);
   if (m.sizeChosenBy !== undefined) n += 2 + sizeOfString(m.sizeChosenBy);
   if (m.security !== undefined) n += 2 + sizeOfLength(sizeClusterSecurity(m.security));
+  if (m.largestPrefixes !== undefined) n += 2 + sizeOfLength(sizePrefixSizeList(m.largestPrefixes));
   return n;
 }
 
@@ -289,6 +292,11 @@ export function writeClusterStatusResponse(m: ClusterStatusResponse, w: WireWrit
     w.varint32(sizeClusterSecurity(m.security));
     writeClusterSecurity(m.security, w);
   }
+  if (m.largestPrefixes !== undefined) {
+    w.varint32(330);
+    w.varint32(sizePrefixSizeList(m.largestPrefixes));
+    writePrefixSizeList(m.largestPrefixes, w);
+  }
 }
 
 export function readClusterStatusResponse(r: WireReader, end: number): ClusterStatusResponse {
@@ -319,6 +327,7 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
   let linksAgeMs: number | undefined = undefined;
   let sizeChosenBy: string | undefined = undefined;
   let security: ClusterSecurity | undefined = undefined;
+  let largestPrefixes: PrefixSizeList | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -404,6 +413,9 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
       case 322:
         security = readClusterSecurity(r, r.nested(end));
         break;
+      case 330:
+        largestPrefixes = readPrefixSizeList(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterStatusResponse', ClusterStatusResponse.fields);
     }
@@ -437,6 +449,7 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
     linksAgeMs,
     sizeChosenBy,
     security,
+    largestPrefixes,
   };
 }
 
@@ -476,6 +489,10 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       oneof: '_security',
       messageType: () => ClusterSecurity,
     }),
+    /* @__PURE__ */ describeField(41, 'largest_prefixes', 'message', {
+      oneof: '_largest_prefixes',
+      messageType: () => PrefixSizeList,
+    }),
   ],
   create(init?: Partial<ClusterStatusResponse>): ClusterStatusResponse {
     return {
@@ -506,6 +523,7 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       linksAgeMs: init?.linksAgeMs,
       sizeChosenBy: init?.sizeChosenBy,
       security: init?.security,
+      largestPrefixes: init?.largestPrefixes,
     };
   },
   sizeOf: sizeClusterStatusResponse,
@@ -522,6 +540,180 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
   decode(bytes: Uint8Array): ClusterStatusResponse {
     const r = new WireReader(bytes);
     return readClusterStatusResponse(r, r.end);
+  },
+};
+
+export interface PrefixSizeList {
+  /** all keys, then up to ten prefixes, largest first; none until the first count has ended */
+  items: PrefixSize[];
+  /** since 1970: when the count ended */
+  timeMs: number;
+}
+
+export function sizePrefixSizeList(m: PrefixSizeList): number {
+  let n = 0;
+  for (const item of m.items) n += 1 + sizeOfLength(sizePrefixSize(item));
+  if (m.timeMs !== 0) n += 1 + sizeOfUint64(m.timeMs);
+  return n;
+}
+
+export function writePrefixSizeList(m: PrefixSizeList, w: WireWriter): void {
+  for (const item of m.items) {
+    w.byte(10);
+    w.varint32(sizePrefixSize(item));
+    writePrefixSize(item, w);
+  }
+  if (m.timeMs !== 0) {
+    w.byte(16);
+    w.uint64(m.timeMs);
+  }
+}
+
+export function readPrefixSizeList(r: WireReader, end: number): PrefixSizeList {
+  const items: PrefixSize[] = [];
+  let timeMs: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        items.push(readPrefixSize(r, r.nested(end)));
+        break;
+      case 16:
+        timeMs = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.PrefixSizeList', PrefixSizeList.fields);
+    }
+  }
+
+  return { items, timeMs };
+}
+
+export const PrefixSizeList: MessageType<PrefixSizeList> = {
+  typeName: 'understudy.v1.PrefixSizeList',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'items', 'message', { repeated: true, messageType: () => PrefixSize }),
+    /* @__PURE__ */ describeField(2, 'time_ms', 'uint64'),
+  ],
+  create(init?: Partial<PrefixSizeList>): PrefixSizeList {
+    return { items: init?.items ?? [], timeMs: init?.timeMs ?? 0 };
+  },
+  sizeOf: sizePrefixSizeList,
+  encode(m: PrefixSizeList): Uint8Array {
+    const w = beginMessage(sizePrefixSizeList(m));
+    writePrefixSizeList(m, w);
+    return w.take();
+  },
+  write: writePrefixSizeList,
+  encodeInto(m: PrefixSizeList, w: WireWriter): void {
+    w.reserve(sizePrefixSizeList(m));
+    writePrefixSizeList(m, w);
+  },
+  decode(bytes: Uint8Array): PrefixSizeList {
+    const r = new WireReader(bytes);
+    return readPrefixSizeList(r, r.end);
+  },
+};
+
+export interface PrefixSize {
+  /** or a whole key; empty: all keys */
+  prefix: Uint8Array;
+  /** that exist now */
+  keys: number;
+  /** of all versions; the quota limits this */
+  bytes: number;
+  /** the part that a compaction can free */
+  historyBytes: number;
+}
+
+export function sizePrefixSize(m: PrefixSize): number {
+  let n = 0;
+  if (m.prefix.length > 0) n += 1 + sizeOfLength(m.prefix.length);
+  if (m.keys !== 0) n += 1 + sizeOfUint64(m.keys);
+  if (m.bytes !== 0) n += 1 + sizeOfUint64(m.bytes);
+  if (m.historyBytes !== 0) n += 1 + sizeOfUint64(m.historyBytes);
+  return n;
+}
+
+export function writePrefixSize(m: PrefixSize, w: WireWriter): void {
+  if (m.prefix.length > 0) {
+    w.byte(10);
+    w.bytes(m.prefix);
+  }
+  if (m.keys !== 0) {
+    w.byte(16);
+    w.uint64(m.keys);
+  }
+  if (m.bytes !== 0) {
+    w.byte(24);
+    w.uint64(m.bytes);
+  }
+  if (m.historyBytes !== 0) {
+    w.byte(32);
+    w.uint64(m.historyBytes);
+  }
+}
+
+export function readPrefixSize(r: WireReader, end: number): PrefixSize {
+  let prefix: Uint8Array = EMPTY_BYTES;
+  let keys: number = 0;
+  let bytes: number = 0;
+  let historyBytes: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        prefix = r.bytes(end);
+        break;
+      case 16:
+        keys = r.uint64(end);
+        break;
+      case 24:
+        bytes = r.uint64(end);
+        break;
+      case 32:
+        historyBytes = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.PrefixSize', PrefixSize.fields);
+    }
+  }
+
+  return { prefix, keys, bytes, historyBytes };
+}
+
+export const PrefixSize: MessageType<PrefixSize> = {
+  typeName: 'understudy.v1.PrefixSize',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'prefix', 'bytes'),
+    /* @__PURE__ */ describeField(2, 'keys', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'bytes', 'uint64'),
+    /* @__PURE__ */ describeField(4, 'history_bytes', 'uint64'),
+  ],
+  create(init?: Partial<PrefixSize>): PrefixSize {
+    return {
+      prefix: init?.prefix ?? EMPTY_BYTES,
+      keys: init?.keys ?? 0,
+      bytes: init?.bytes ?? 0,
+      historyBytes: init?.historyBytes ?? 0,
+    };
+  },
+  sizeOf: sizePrefixSize,
+  encode(m: PrefixSize): Uint8Array {
+    const w = beginMessage(sizePrefixSize(m));
+    writePrefixSize(m, w);
+    return w.take();
+  },
+  write: writePrefixSize,
+  encodeInto(m: PrefixSize, w: WireWriter): void {
+    w.reserve(sizePrefixSize(m));
+    writePrefixSize(m, w);
+  },
+  decode(bytes: Uint8Array): PrefixSize {
+    const r = new WireReader(bytes);
+    return readPrefixSize(r, r.end);
   },
 };
 
@@ -7376,7 +7568,7 @@ export interface ClusterEvent {
   /** since 1970, by the clock of the member that recorded it */
   timeMs: number;
   term: number;
-  /** decision, election, health, alarm or command */
+  /** decision, election, health, alarm, command or deletion */
   kind: string;
   /** a decision's action; elected; silent or answers; an alarm's kind; a command, such as drain */
   type: string;
@@ -7390,6 +7582,8 @@ export interface ClusterEvent {
   user: string;
   /** the name of the member that recorded it: the leader, or the one that got the command */
   member: string;
+  /** of the kind deletion */
+  deletion?: Deletion | undefined;
 }
 
 export function sizeClusterEvent(m: ClusterEvent): number {
@@ -7404,6 +7598,7 @@ export function sizeClusterEvent(m: ClusterEvent): number {
   if (m.detail !== '') n += 1 + sizeOfString(m.detail);
   if (m.user !== '') n += 1 + sizeOfString(m.user);
   if (m.member !== '') n += 1 + sizeOfString(m.member);
+  if (m.deletion !== undefined) n += 1 + sizeOfLength(sizeDeletion(m.deletion));
   return n;
 }
 
@@ -7448,6 +7643,11 @@ export function writeClusterEvent(m: ClusterEvent, w: WireWriter): void {
     w.byte(82);
     w.string(m.member);
   }
+  if (m.deletion !== undefined) {
+    w.byte(90);
+    w.varint32(sizeDeletion(m.deletion));
+    writeDeletion(m.deletion, w);
+  }
 }
 
 export function readClusterEvent(r: WireReader, end: number): ClusterEvent {
@@ -7461,6 +7661,7 @@ export function readClusterEvent(r: WireReader, end: number): ClusterEvent {
   let detail: string = '';
   let user: string = '';
   let member: string = '';
+  let deletion: Deletion | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -7495,12 +7696,15 @@ export function readClusterEvent(r: WireReader, end: number): ClusterEvent {
       case 82:
         member = r.string(end);
         break;
+      case 90:
+        deletion = readDeletion(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterEvent', ClusterEvent.fields);
     }
   }
 
-  return { sequence, timeMs, term, kind, type, text, outcome, detail, user, member };
+  return { sequence, timeMs, term, kind, type, text, outcome, detail, user, member, deletion };
 }
 
 export const ClusterEvent: MessageType<ClusterEvent> = {
@@ -7516,6 +7720,7 @@ export const ClusterEvent: MessageType<ClusterEvent> = {
     /* @__PURE__ */ describeField(8, 'detail', 'string'),
     /* @__PURE__ */ describeField(9, 'user', 'string'),
     /* @__PURE__ */ describeField(10, 'member', 'string'),
+    /* @__PURE__ */ describeField(11, 'deletion', 'message', { oneof: '_deletion', messageType: () => Deletion }),
   ],
   create(init?: Partial<ClusterEvent>): ClusterEvent {
     return {
@@ -7529,6 +7734,7 @@ export const ClusterEvent: MessageType<ClusterEvent> = {
       detail: init?.detail ?? '',
       user: init?.user ?? '',
       member: init?.member ?? '',
+      deletion: init?.deletion,
     };
   },
   sizeOf: sizeClusterEvent,
@@ -7545,6 +7751,176 @@ export const ClusterEvent: MessageType<ClusterEvent> = {
   decode(bytes: Uint8Array): ClusterEvent {
     const r = new WireReader(bytes);
     return readClusterEvent(r, r.end);
+  },
+};
+
+/** A request that has deleted ten keys or more. */
+export interface Deletion {
+  count: number;
+  /** that it made; the keys exist at the one before */
+  revision: number;
+  /** none if the user of the stream may not read them all */
+  ranges: DeletedRange[];
+  /** the request's ranges were too many or too long, so one range covers them */
+  isWidened: boolean;
+}
+
+export function sizeDeletion(m: Deletion): number {
+  let n = 0;
+  if (m.count !== 0) n += 1 + sizeOfUint64(m.count);
+  if (m.revision !== 0) n += 1 + sizeOfUint64(m.revision);
+  for (const item of m.ranges) n += 1 + sizeOfLength(sizeDeletedRange(item));
+  if (m.isWidened) n += 2;
+  return n;
+}
+
+export function writeDeletion(m: Deletion, w: WireWriter): void {
+  if (m.count !== 0) {
+    w.byte(8);
+    w.uint64(m.count);
+  }
+  if (m.revision !== 0) {
+    w.byte(16);
+    w.uint64(m.revision);
+  }
+  for (const item of m.ranges) {
+    w.byte(26);
+    w.varint32(sizeDeletedRange(item));
+    writeDeletedRange(item, w);
+  }
+  if (m.isWidened) {
+    w.byte(32);
+    w.bool(m.isWidened);
+  }
+}
+
+export function readDeletion(r: WireReader, end: number): Deletion {
+  let count: number = 0;
+  let revision: number = 0;
+  const ranges: DeletedRange[] = [];
+  let isWidened: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        count = r.uint64(end);
+        break;
+      case 16:
+        revision = r.uint64(end);
+        break;
+      case 26:
+        ranges.push(readDeletedRange(r, r.nested(end)));
+        break;
+      case 32:
+        isWidened = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.Deletion', Deletion.fields);
+    }
+  }
+
+  return { count, revision, ranges, isWidened };
+}
+
+export const Deletion: MessageType<Deletion> = {
+  typeName: 'understudy.v1.Deletion',
+  fields: [
+    /* @__PURE__ */ describeField(1, 'count', 'uint64'),
+    /* @__PURE__ */ describeField(2, 'revision', 'uint64'),
+    /* @__PURE__ */ describeField(3, 'ranges', 'message', { repeated: true, messageType: () => DeletedRange }),
+    /* @__PURE__ */ describeField(4, 'is_widened', 'bool'),
+  ],
+  create(init?: Partial<Deletion>): Deletion {
+    return {
+      count: init?.count ?? 0,
+      revision: init?.revision ?? 0,
+      ranges: init?.ranges ?? [],
+      isWidened: init?.isWidened ?? false,
+    };
+  },
+  sizeOf: sizeDeletion,
+  encode(m: Deletion): Uint8Array {
+    const w = beginMessage(sizeDeletion(m));
+    writeDeletion(m, w);
+    return w.take();
+  },
+  write: writeDeletion,
+  encodeInto(m: Deletion, w: WireWriter): void {
+    w.reserve(sizeDeletion(m));
+    writeDeletion(m, w);
+  },
+  decode(bytes: Uint8Array): Deletion {
+    const r = new WireReader(bytes);
+    return readDeletion(r, r.end);
+  },
+};
+
+/** As in a request to delete keys. */
+export interface DeletedRange {
+  key: Uint8Array;
+  rangeEnd: Uint8Array;
+}
+
+export function sizeDeletedRange(m: DeletedRange): number {
+  let n = 0;
+  if (m.key.length > 0) n += 1 + sizeOfLength(m.key.length);
+  if (m.rangeEnd.length > 0) n += 1 + sizeOfLength(m.rangeEnd.length);
+  return n;
+}
+
+export function writeDeletedRange(m: DeletedRange, w: WireWriter): void {
+  if (m.key.length > 0) {
+    w.byte(10);
+    w.bytes(m.key);
+  }
+  if (m.rangeEnd.length > 0) {
+    w.byte(18);
+    w.bytes(m.rangeEnd);
+  }
+}
+
+export function readDeletedRange(r: WireReader, end: number): DeletedRange {
+  let key: Uint8Array = EMPTY_BYTES;
+  let rangeEnd: Uint8Array = EMPTY_BYTES;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        key = r.bytes(end);
+        break;
+      case 18:
+        rangeEnd = r.bytes(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.DeletedRange', DeletedRange.fields);
+    }
+  }
+
+  return { key, rangeEnd };
+}
+
+export const DeletedRange: MessageType<DeletedRange> = {
+  typeName: 'understudy.v1.DeletedRange',
+  fields: [/* @__PURE__ */ describeField(1, 'key', 'bytes'), /* @__PURE__ */ describeField(2, 'range_end', 'bytes')],
+  create(init?: Partial<DeletedRange>): DeletedRange {
+    return { key: init?.key ?? EMPTY_BYTES, rangeEnd: init?.rangeEnd ?? EMPTY_BYTES };
+  },
+  sizeOf: sizeDeletedRange,
+  encode(m: DeletedRange): Uint8Array {
+    const w = beginMessage(sizeDeletedRange(m));
+    writeDeletedRange(m, w);
+    return w.take();
+  },
+  write: writeDeletedRange,
+  encodeInto(m: DeletedRange, w: WireWriter): void {
+    w.reserve(sizeDeletedRange(m));
+    writeDeletedRange(m, w);
+  },
+  decode(bytes: Uint8Array): DeletedRange {
+    const r = new WireReader(bytes);
+    return readDeletedRange(r, r.end);
   },
 };
 

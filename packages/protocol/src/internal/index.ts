@@ -28,6 +28,7 @@ export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';
 export { hasSlowDisk, heaviestClients, performanceOf, REPORT_FRESH_MS } from './member-performance.js';
 export { MEMORY_REFUSAL } from './memory-refusal.js';
+export { prefixOfRange } from './prefix-of-range.js';
 export { type RawField, readFields } from './read-fields.js';
 export {
   chargeAhead,
