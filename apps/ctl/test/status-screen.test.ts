@@ -6,6 +6,7 @@ import {
   ClusterSecurity,
   ClusterState,
   ClusterStatusResponse,
+  Deletion,
   LadderMember,
   MemberPerformance,
   MemberReport,
@@ -44,6 +45,26 @@ it.each([
   const members = [member(1, { release: first }), member(2, { release: second }), member(3, { started: false })];
   const standbys = [StandbyEntry.create({ name: 's1', connected: release !== undefined, release })];
   expect(screenOf({ members }, { standbys }).match(/(All machines run|Releases:).*/)?.[0]).toBe(line);
+});
+
+it('shows the largest prefixes, and of many deletions only the last', () => {
+  const items = [
+    { prefix: Buffer.from(''), keys: 12, bytes: 4096, historyBytes: 2048 },
+    { prefix: Buffer.from('a\nb/'), keys: 2, bytes: 2048, historyBytes: 1536 },
+  ];
+  const status = ClusterStatusResponse.create({ largestPrefixes: { items, timeMs: 0 } });
+  const state = ClusterState.create({ confirmed: true, status });
+  const deletions = [1, 2, 3, 4, 5].map((n) => ({
+    kind: 'deletion',
+    text: `deleted ${n}`,
+    deletion: Deletion.create(),
+  }));
+  const events = [{ text: 'n1 leads', outcome: 'done' }, ...deletions].map((event) => ClusterEvent.create(event));
+  const picture = { state, events, series: [], endpoint: '', lost: undefined };
+  const { lines, answer } = ledReport({ answer: ClusterStatusResponse.create(), state, picture }, PIPE, 0);
+  expect(lines.join('\n')).toMatch(/LARGEST PREFIXES\n.*HISTORY\n +all keys +12 .*50%\n +"a\\nb\/" +2 .*75%\n/);
+  expect(lines.join('\n')).toMatch(/RECENT\n.*n1 leads\n.*a client deleted 5$/);
+  expect(answer.largestPrefixes?.items).toEqual(items);
 });
 
 it('says for whose copy a learner waits', () => {

@@ -1,4 +1,4 @@
-// events: the last decisions, elections, alarms and commands of the cluster, and with --follow each new one.
+// events: the last decisions, elections, alarms, commands and deletions of the cluster, and with --follow each new one.
 import type { ClusterPicture } from '@understudy/client';
 import { parseLongDuration } from '@understudy/membership';
 import type { ClusterEvent } from '@understudy/protocol';
@@ -10,7 +10,7 @@ import { eventReports } from '../output/event-reports.js';
 import { visible } from '../output/visible-text.js';
 import { type RunContext, withClient } from '../run-context.js';
 
-const KINDS = ['decision', 'election', 'health', 'alarm', 'command'];
+const KINDS = ['decision', 'election', 'health', 'alarm', 'command', 'deletion'];
 /** The version of the cluster from which it keeps events. */
 const EVENTS_SINCE = 4;
 
@@ -24,7 +24,7 @@ interface EventFlags {
 export function addEventsCommand(program: Command, context: RunContext): void {
   const command = program
     .command('events')
-    .description('the last 500 decisions, elections, alarms and commands; works without a quorum')
+    .description('recent decisions, elections, alarms, commands and deletions; works without a quorum')
     .argument('[words...]')
     .usage('[options]')
     .option('-f, --follow', 'keep printing new events, reconnecting if needed')

@@ -1,6 +1,7 @@
-// Events for people: a line each, with the time in UTC.
+// Events for people: a line each, with the time in UTC. A deletion is followed by the command that undoes it.
 import { ClusterEvent, Observation } from '@understudy/protocol';
 import type { Report } from './report.js';
+import { undoLines } from './undo-command.js';
 
 const KIND_COLUMNS = 8;
 
@@ -9,7 +10,8 @@ export function eventReports(events: readonly ClusterEvent[], asTable: boolean):
   if (!asTable) {
     return events.map((event) => {
       const line = `${timeOf(event)}  ${event.kind.padEnd(KIND_COLUMNS)}  ${eventText(event)}`;
-      return { type: ClusterEvent, answer: event, lines: [line], tables: [] };
+      const undo = event.deletion === undefined ? [] : undoLines(event.deletion);
+      return { type: ClusterEvent, answer: event, lines: [line, ...undo.map((text) => `  ${text}`)], tables: [] };
     });
   }
   if (events.length === 0) return [];
@@ -19,6 +21,7 @@ export function eventReports(events: readonly ClusterEvent[], asTable: boolean):
 }
 
 export function eventText({ kind, text, outcome, detail, user, member }: ClusterEvent): string {
+  if (kind === 'deletion') return `${user || 'a client'} ${text}`;
   const who = kind === 'command' ? ` (${user === '' ? '' : `by ${user} `}at ${member})` : '';
   const isPlain = ['done', 'asked', 'raised', 'cleared'].includes(outcome);
   return `${text}${who}${isPlain ? '' : ` (${[outcome, detail].filter((part) => part !== '').join(': ')})`}`;

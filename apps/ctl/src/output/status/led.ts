@@ -18,6 +18,7 @@ import type { Report, Table } from '../report.js';
 import { outOfSync } from './member-condition.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
 import { performanceSections, withPerformance } from './performance.js';
+import { prefixSection } from './prefixes.js';
 import { releaseLines } from './releases.js';
 import {
   age,
@@ -72,6 +73,7 @@ export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Repo
       ['DRAINED', drainedLines(state)],
       ['BACKUPS', backupLines(backup)],
       ['PROBLEMS', [...problemLines(state), ...addressProblems(members)].map(plain)],
+      prefixSection(view.picture),
       ['NEXT', nextSteps(status).map(plain)],
       ['RECENT', recent.map(plain)],
       ['RESOURCES', resourceTable(view.picture)],
@@ -81,7 +83,12 @@ export function ledReport(view: LeaderView, layout: Layout, nowMs: number): Repo
   );
   return {
     type: ClusterStatusResponse,
-    answer: { ...answer, members: withPerformance(answer.members, view.picture), problems },
+    answer: {
+      ...answer,
+      members: withPerformance(answer.members, view.picture),
+      problems,
+      largestPrefixes: view.picture?.state.status?.largestPrefixes,
+    },
     health: headline({ ...state, status }).level,
     lines,
     tables: [machines, ...measured.map(([, table]) => table)],

@@ -61,12 +61,15 @@ export function migrationLines(picture: ClusterPicture | undefined): string[] {
   return phase === 'open' ? [] : [`Clients are refused during the migration from etcd: ${summary}.`];
 }
 
-/** Oldest first. */
+/** Oldest first. Only the last deletion is among them, since an app may delete all the time. */
 export function recentEvents(picture: ClusterPicture | undefined): string[] {
   const nowMs = picture?.state.timeMs ?? 0;
-  return (
-    picture?.events.slice(-MAX_EVENTS).map((event) => `${age(nowMs - event.timeMs)} ago: ${eventText(event)}`) ?? []
-  );
+  const events = picture?.events ?? [];
+  const lastDeletion = events.findLast(({ deletion }) => deletion !== undefined);
+  return events
+    .filter((event) => event.deletion === undefined || event === lastDeletion)
+    .slice(-MAX_EVENTS)
+    .map((event) => `${age(nowMs - event.timeMs)} ago: ${eventText(event)}`);
 }
 
 /** What a member without a leader remembers. */
