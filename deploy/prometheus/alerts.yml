@@ -215,7 +215,7 @@ groups:
           summary: "{{ $labels.job }} refuses puts: it has reached its quota or a limit of memory."
           description: The alarm NOSPACE is raised, because the data has reached the quota or a memory limit.
           action: >-
-            "ctl endpoint status" says which. Delete and compact, or raise the limit. Then run "ctl alarm disarm".
+            "ctl status" says which, and how the alarm ends. Delete and compact, or raise the limit.
 
       - alert: UnderstudyKeysDiffer
         expr: group by (job) (etcd_debugging_server_alarms{job=~"understudy.*", alarm_type="CORRUPT"})

@@ -94,7 +94,7 @@ it('says of each machine how it is, and each cause once', () => {
   expect(screen).toMatch(
     /n2 +voter +unreachable for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot 25% +900/,
   );
-  expect(screen).toMatch(/PROBLEMS\n +NOSPACE: n1 .*\n.*alarm disarm.*\n.*\n +n3 cannot write.*replace its disk\.\n\n/);
+  expect(screen).toMatch(/PROBLEMS\n +NOSPACE: n1 .*ctl compact.*\n.*\n +n3 cannot write.*replace its disk\.\n\n/);
   expect(screen).toContain(
     'NEXT\n  n2 has been unreachable for 9s; n4 is to take its place\n  n2 has been unreachable for 9s; after 30m, it is removed (in 29m)',
   );

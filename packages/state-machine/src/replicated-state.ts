@@ -35,6 +35,7 @@ import type { IntegrityHost } from './integrity/context.js';
 import type { Integrity } from './integrity/contracts.js';
 import { type SelfRepairOptions, StateIntegrity } from './integrity/state-integrity.js';
 import { waitingApply } from './integrity/waiting-apply.js';
+import type { Deletion } from './records/deletion-record.js';
 import { impliedVersion } from './records/implied-version.js';
 import type { TokenGrant } from './records/token-grant.js';
 import { corruptionError, type Finding, findingOf } from './store/finding.js';
@@ -50,6 +51,8 @@ interface ReplicatedStateEvents {
   standbys: [];
   /** A user has authenticated. Emitted in the turn that applies the grant. */
   token: [TokenGrant];
+  /** A request has deleted ten keys or more. Emitted in the turn that completes it. */
+  deletion: [Deletion];
   /** A snapshot from a peer has replaced the state. */
   installed: [];
   /** `isOutvoted` has become true. */
@@ -108,6 +111,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     listener: {
       changed: (table) => (table === 'members' ? this.#announceMembers() : queueMicrotask(() => this.emit(table))),
       granted: (token) => this.emit('token', token),
+      deleted: (deletion) => this.emit('deletion', deletion),
     },
   };
   /** The staged snapshot, still open after its check, so that the install need not read it again. */

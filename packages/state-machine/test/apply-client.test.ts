@@ -8,6 +8,8 @@ import {
   AlarmType,
   AuthService,
   CompactionRequest,
+  Compare,
+  CompareResult,
   DeleteRangeRequest,
   LeaseGrantRequest,
   type MethodDescriptor,
@@ -24,6 +26,7 @@ import { decodeCallerEnvelope, encodeCallerEnvelope } from '../src/commands/call
 import { encodeCommand } from '../src/commands/entry.js';
 import { commands } from '../src/commands/table.js';
 import { StateDirectory } from '../src/database/state-directory.js';
+import type { Deletion } from '../src/records/deletion-record.js';
 import { encodeTokenGrant } from '../src/records/token-grant.js';
 import { ReplicatedState } from '../src/replicated-state.js';
 
@@ -166,6 +169,23 @@ describe('an alarm', () => {
     expect(apply(commands.compact.kind, compaction)).toMatchObject({ ok: true });
   });
 
+  it('about space is cleared by the leader only if nobody but a member is known to have raised it', () => {
+    const request = (memberId: number) => ({ action: AlarmAction.ACTIVATE, memberId, alarm: AlarmType.NOSPACE });
+    const byMember = (memberId: number) =>
+      apply(commands.raiseSpaceAlarm.kind, commands.raiseSpaceAlarm.codec.encode({ memberId }));
+    const byOperator = (memberId: number) => apply(commands.changeAlarms.kind, AlarmRequest.encode(request(memberId)));
+    for (const memberId of [1, 1, 2]) byMember(memberId);
+    for (const memberId of [2, 3]) byOperator(memberId);
+    raise(AlarmType.NOSPACE);
+    raise(AlarmType.CORRUPT);
+    for (const memberId of [2, 3, 7]) byMember(memberId);
+    expect(apply(commands.clearSpaceAlarms.kind, new Uint8Array(0))).toMatchObject({ alarms: [{ memberId: 1 }] });
+    expect(state.mvcc.alarms.list()).toEqual([
+      ...[2, 3, 7].map((memberId) => ({ memberId, type: AlarmType.NOSPACE })),
+      { memberId: 7, type: AlarmType.CORRUPT },
+    ]);
+  });
+
   it('about corruption refuses every change of keys and leases', () => {
     raise(AlarmType.CORRUPT);
     const refused = { ok: false, reason: 'corrupt' };
@@ -173,6 +193,53 @@ describe('an alarm', () => {
     const deletion = DeleteRangeRequest.encode(DeleteRangeRequest.create({ key: bytes('a') }));
     expect(apply(commands.deleteRange.kind, deletion)).toEqual(refused);
     expect(apply(commands.leaseGrant.kind, LeaseGrantRequest.encode({ id: 1n, ttl: 60 }))).toEqual(refused);
+  });
+});
+
+describe('a deletion', () => {
+  const range = (key: string, rangeEnd = '') => ({ key: bytes(key), rangeEnd: bytes(rangeEnd) });
+  const op = (key: string, rangeEnd = '') => ({ requestDeleteRange: DeleteRangeRequest.create(range(key, rangeEnd)) });
+  const numbered = (prefix: string, length: number) => Array.from({ length }, (_, at) => `${prefix}${10 + at}`);
+
+  function announced(keys: readonly string[], request: Partial<TxnRequest> | DeleteRangeRequest): Deletion[] {
+    for (const key of keys) apply(commands.put.kind, put(key));
+    const deletions: Deletion[] = [];
+    state.once('deletion', (deletion) => deletions.push(deletion));
+    if ('key' in request) apply(commands.deleteRange.kind, DeleteRangeRequest.encode(request));
+    else apply(commands.txn.kind, TxnRequest.encode(TxnRequest.create(request)));
+    return [...deletions];
+  }
+
+  it('is announced from ten keys on', () => {
+    const { requestDeleteRange } = op('a/', 'a0');
+    expect(announced(numbered('a/', 9), requestDeleteRange)).toEqual([]);
+    expect(announced(numbered('a/', 9), { success: [{ requestDeleteRange }] })).toEqual([]);
+    expect(announced(numbered('a/', 10), requestDeleteRange)).toEqual([
+      { user: '', count: 10, revision: 32, ranges: [{ key: 'a/', rangeEnd: 'a0' }], isWidened: false },
+    ]);
+  });
+
+  it('of a transaction has the operations that ran and found keys, also nested ones', () => {
+    const compare = [Compare.create({ key: bytes('b'), result: CompareResult.GREATER, version: 5 })];
+    const requestTxn = TxnRequest.create({ compare, success: [op('c')], failure: [op('b')] });
+    const success = [op('none'), op('a/', 'a0'), { requestTxn }];
+    expect(announced([...numbered('a/', 9), 'b', 'c'], { success, failure: [op('c')] })).toMatchObject([
+      { count: 10, ranges: [{ key: 'a/' }, { key: 'b', rangeEnd: '' }] },
+    ]);
+  });
+
+  it('has one covering range if its own are too many or too long', () => {
+    const keys = numbered('a/', 17);
+    expect(announced(keys, { success: keys.toReversed().map((key) => op(key)) })).toMatchObject([
+      { count: 17, ranges: [{ key: 'a/10', rangeEnd: 'a/27' }], isWidened: true },
+    ]);
+    const long = 'k'.repeat(100_000);
+    expect(announced(numbered(`${long}/`, 10), op(`${long}/`, `${long}0`).requestDeleteRange)).toMatchObject([
+      { ranges: [{ key: 'k'.repeat(512), rangeEnd: `${'k'.repeat(511)}l` }], isWidened: true },
+    ]);
+    expect(announced(numbered('m', 10), op(long, '\0').requestDeleteRange)).toMatchObject([
+      { ranges: [{ key: 'k'.repeat(512), rangeEnd: '\0' }], isWidened: true },
+    ]);
   });
 });
 

@@ -304,6 +304,7 @@ describeManual('upgrades and recovery', () => {
 
     await operator.follow(next(), { repeat: true });
     await freeSpace(operator, next());
+    await operator.sees(1, /^OK\n/, 'ctl put hello world');
     await operator.run(1, putLarge('new/', 1));
   });
 

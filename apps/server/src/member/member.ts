@@ -101,6 +101,8 @@ export class Member implements LocalMember {
   readonly watchedProblems: (() => Problem[])[] = [];
   /** See `Environment`. */
   readonly isUnattended?: boolean | undefined;
+  /** Why this member, as the leader, does not clear the alarm NOSPACE yet; null if it has found no reason. */
+  spaceObstacle: string | null = null;
   /** An alarm about the quota is being raised. */
   #raising: Promise<unknown> | null = null;
 
@@ -207,7 +209,9 @@ export class Member implements LocalMember {
 
   /** Raises an alarm through the log. `memberId` defaults to this member. */
   async raiseAlarm(alarm: AlarmType, memberId: number = this.id): Promise<void> {
-    await this.propose(commands.raiseAlarm, { action: AlarmAction.ACTIVATE, memberId, alarm });
+    await (alarm === AlarmType.NOSPACE && this.supports(commands.raiseSpaceAlarm)
+      ? this.propose(commands.raiseSpaceAlarm, { memberId })
+      : this.propose(commands.raiseAlarm, { action: AlarmAction.ACTIVATE, memberId, alarm }));
   }
 
   /**

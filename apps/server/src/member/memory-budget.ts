@@ -71,10 +71,10 @@ export class MemoryBudget {
     return excess === null ? null : `keys, versions, leases and users take ${excess}, or compact and delete`;
   }
 
-  /** The used share of the tightest limit. Above 1, there is a `shortage`. */
-  usedShare(): number {
+  /** The used share of the tightest limit. Above 1, there is a `shortage`. A discount of 1 leaves out deleted keys. */
+  usedShare(deletedDiscount = DELETED_DISCOUNT): number {
     const { ladder, confState } = this.#deps.state;
-    const { heapBytes, totalBytes } = this.#counted();
+    const { heapBytes, totalBytes } = this.#counted(deletedDiscount);
     const shares = [this.own, ...ladder.memoryLimits.filter(({ memberId }) => memberId !== this.own.memberId)]
       .filter(({ memberId }) => !isLearner(confState, memberId))
       .flatMap((limit) => [heapBytes / limit.heapBytes, totalBytes / limit.totalBytes]);
@@ -126,11 +126,11 @@ export class MemoryBudget {
     return this.#excessOfAny({ heapBytes: 0, totalBytes }, DELETION_SHARE.withState);
   }
 
-  #counted(): Memory {
+  #counted(deletedDiscount = DELETED_DISCOUNT): Memory {
     const { heapBytes, totalBytes, deleted } = this.#deps.state.mvcc.memory();
     return {
-      heapBytes: heapBytes - DELETED_DISCOUNT * deleted.heapBytes,
-      totalBytes: totalBytes - DELETED_DISCOUNT * deleted.totalBytes,
+      heapBytes: heapBytes - deletedDiscount * deleted.heapBytes,
+      totalBytes: totalBytes - deletedDiscount * deleted.totalBytes,
     };
   }
 

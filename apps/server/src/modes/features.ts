@@ -10,6 +10,7 @@ import { installLeases } from '../lease/install.js';
 import { installLocks } from '../lock/install.js';
 import { installMaintenance } from '../maintenance/install.js';
 import { installRestoredRevision } from '../maintenance/restored-revision.js';
+import { SpaceAlarm } from '../maintenance/space-alarm.js';
 import { installMigration } from '../migration/install.js';
 import type { EventRecorder } from '../status/events/event-recorder.js';
 import { installStatus } from '../status/install.js';
@@ -31,6 +32,10 @@ export const FEATURES: Readonly<Record<string, (context: MemberContext) => void>
   migration: installMigration,
   reflection: ({ table }) => addReflectionService(table),
   restore: installRestoredRevision,
+  space: ({ member, leaderCalls, tasks, events }) => {
+    const onCleared = (text: string): void => void events.record({ kind: 'decision', type: 'clear-alarm', text });
+    tasks.add(new SpaceAlarm({ member, leaderCalls, onCleared }));
+  },
   status: installStatus,
   watch: ({ table, member, access }) => addWatchService(table, member, access),
 };

@@ -7,6 +7,7 @@ import { repeat } from '@understudy/cluster/internal/machine';
 import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
 import { withTimeout } from '@understudy/waiting';
 import { migrationStatus } from '../member/migration-status.js';
+import { deletionEvent } from './events/deletion-event.js';
 import { diagnosed } from './state/condition.js';
 import type { LeaderState } from './state/leader-state.js';
 import { type LocalStateDeps, localState } from './state/local-state.js';
@@ -158,10 +159,15 @@ export class Feed {
     this.#send(diagnosed({ ...known, ...own, migration: migrationStatus(member.state) }));
   }
 
+  #eventsAfter(sequence: number): ClusterEvent[] {
+    const { events } = this.#deps.member.state.ladder;
+    return events.after(sequence).map((event) => ('ranges' in event ? deletionEvent(event) : event));
+  }
+
   #send(state: ClusterState): void {
-    const { member, reports } = this.#deps;
-    const added = member.state.ladder.events.after(this.#lastEvent);
-    const events = added.length === 0 ? this.#events : member.state.ladder.events.after(0);
+    const { reports } = this.#deps;
+    const added = this.#eventsAfter(this.#lastEvent);
+    const events = added.length === 0 ? this.#events : this.#eventsAfter(0);
     const series = reports.series();
     const update = Object.freeze({ state, events: added, series: newSamples(series, this.#series), whole: false });
     const whole = Object.freeze({ state, events, series, whole: true });

@@ -14,12 +14,14 @@ import {
 import type { Call } from '@understudy/rpc-server';
 import { type AuthDeps, checkPassword } from '../auth/auth-service.js';
 import type { AnswerStream } from '../dispatch/answer-stream.js';
-import { maySeeClients, observationWithoutClients } from './client-visibility.js';
+import { maySeeClients, observationFor } from './client-visibility.js';
 import type { Feed } from './feed.js';
+import type { LargestPrefixes } from './largest-prefixes.js';
 import { quorumTimeoutMs } from './quorum-timeout.js';
 
 export interface ObserveStreamDeps extends AuthDeps {
   readonly feed: Feed;
+  readonly prefixes: LargestPrefixes;
 }
 
 /** How long this member waits for newer users, if it has a leader. */
@@ -31,7 +33,7 @@ export async function serveObserver(
   call: Call,
   stream: AnswerStream<ObserveRequest, Observation>,
 ): Promise<void> {
-  const { member, feed } = deps;
+  const { member, feed, prefixes } = deps;
   await member.replay.wait();
   const login = new Login(deps, request, call);
   await login.demand();
@@ -40,10 +42,14 @@ export async function serveObserver(
     for (let sent = 0; ;) {
       const { version, update, whole } = await feed.after(sent);
       if (stream.closed) return;
+      if (maySeeClients(member, login.user)) await prefixes.prepare(update);
       await login.demand(update.state?.authRevision);
       // A stream that has missed an update begins again.
       const message = sent > 0 && version === sent + 1 ? update : whole;
-      const hasCapacity = stream.send(maySeeClients(member, login.user) ? message : observationWithoutClients(message));
+      const { user } = login;
+      const hasCapacity = stream.send(
+        maySeeClients(member, user) ? prefixes.addTo(message) : observationFor(member, user, message),
+      );
       sent = version;
       if (!hasCapacity) await stream.drained();
     }

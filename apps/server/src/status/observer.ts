@@ -15,6 +15,7 @@ import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { maySeeClients, reportWithoutClients } from './client-visibility.js';
 import { Feed } from './feed.js';
+import { LargestPrefixes } from './largest-prefixes.js';
 import { serveObserver } from './observe-stream.js';
 import { LeaderState } from './state/leader-state.js';
 import { MemberReports } from './state/member-reports.js';
@@ -48,8 +49,9 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
   leaderCalls.serve(methods.report, report);
 
   const feed = new Feed({ ...deps, leaderState, reports: new MemberReports(member, leaderCalls, report) });
+  const streamDeps = { ...deps, feed, prefixes: new LargestPrefixes(member) };
   table.addStream(methods.observe, (sink, call) => {
-    return new AnswerStream(sink, (request, stream) => serveObserver({ ...deps, feed }, request, call, stream));
+    return new AnswerStream(sink, (request, stream) => serveObserver(streamDeps, request, call, stream));
   });
 
   const leadership = new Leadership(member);

@@ -12,6 +12,8 @@ const ETCD_NAMES: Partial<Record<keyof typeof commands, string>> = {
   grantToken: 'Authenticate',
   changeAlarms: 'Alarm',
   raiseAlarm: 'Alarm',
+  raiseSpaceAlarm: 'Alarm',
+  clearSpaceAlarms: 'Alarm',
   publishMember: 'ClusterMemberAttrSet',
 };
 

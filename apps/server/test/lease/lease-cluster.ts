@@ -12,7 +12,7 @@ import { openMemoryMvcc } from '../memory-mvcc.js';
 const COMMIT_MS = 5;
 const CONFIG = { electionTimeoutMs: 1000, heartbeatIntervalMs: 100, maxRequestBytes: 1024 ** 2 };
 const ignore = (): void => undefined;
-const OBSERVERS = { counts: new ApplyCounts(), listener: { changed: ignore, granted: ignore } };
+const OBSERVERS = { counts: new ApplyCounts(), listener: { changed: ignore, granted: ignore, deleted: ignore } };
 
 interface Running {
   readonly node: EventEmitter & { isLeader: boolean; leader: number; term: number };

@@ -13,7 +13,7 @@ import { Member } from '../../src/member/member.js';
 import { RpcCounts } from '../../src/telemetry/rpc-counts.js';
 
 const ignore = (): void => undefined;
-const OBSERVERS = { counts: new ApplyCounts(), listener: { changed: ignore, granted: ignore } };
+const OBSERVERS = { counts: new ApplyCounts(), listener: { changed: ignore, granted: ignore, deleted: ignore } };
 const KEEP_ALIVE = LeaseService.methods.leaseKeepAlive as unknown as MethodDescriptor;
 
 export class RenewalMember {

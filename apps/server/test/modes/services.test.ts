@@ -94,14 +94,20 @@ describe('compaction', () => {
 
 describe('the quota', () => {
   it.each([
-    [2_000, /^Run "ctl alarm disarm"/],
-    [36_000, /^Run "ctl compact 2"/],
-  ])('has an alarm whose remedy fits a use of %i of 40000 bytes', async (bytes, remedy) => {
-    await begin('--quota-backend-bytes=40000');
-    await client.put('key', 'x'.repeat(bytes));
-    await expect(client.put('key', 'x'.repeat(40_000))).rejects.toThrow('space exceeded');
-    expect((await client.ladder.status()).problems?.items[0]?.remedy).toMatch(remedy);
-  });
+    [2_000, 5, /^Run "ctl alarm disarm"/],
+    [36_000, 5, /^Run "ctl compact 2".*Then run "ctl alarm disarm"\.$/],
+    [2_000, 6, /^The leader clears the alarm(?!.*disarm)/],
+    [36_000, 6, /^(?!.*disarm)Run "ctl compact 2".*Nothing compacts.*never compacted.*The leader clears/],
+  ])(
+    'has an alarm whose remedy fits a use of %i of 40000 bytes in cluster version %i',
+    async (bytes, version, remedy) => {
+      await begin('--quota-backend-bytes=40000', `--max-cluster-version=${version}`);
+      await waitUntil('the version is raised', () => lone.services.member.state.version === version);
+      await client.put('key', 'x'.repeat(bytes));
+      await expect(client.put('key', 'x'.repeat(40_000))).rejects.toThrow('space exceeded');
+      expect((await client.ladder.status()).problems?.items[0]?.remedy).toMatch(remedy);
+    },
+  );
 
   it('has an alarm that advises no compaction which would be refused', async () => {
     await begin('--quota-backend-bytes=40000');
@@ -111,7 +117,8 @@ describe('the quota', () => {
   });
 
   it('raises an alarm that refuses writes which need space and allows those that release some, until it is disarmed', async () => {
-    await begin('--quota-backend-bytes=40000');
+    // In this version, the leader does not clear it.
+    await begin('--quota-backend-bytes=40000', '--max-cluster-version=5');
     const lease = await jsonCall(lone.clientUrl, '/v3/lease/grant', { TTL: '600' });
     await client.put('large', 'x'.repeat(30_000));
     const noSpace = { code: 'RESOURCE_EXHAUSTED', message: expect.stringContaining('database space exceeded') };

@@ -38,17 +38,17 @@ const KINDS = {
   NOSPACE: [
     'critical',
     'has found the database full, so writes are refused',
-    'Run "ctl compact REVISION" to discard old versions of keys, then "ctl defrag --cluster" and "ctl alarm disarm". If that frees too little, delete keys and repeat.',
+    'Run "ctl compact REVISION" to discard old versions of keys. If that frees too little, delete keys and repeat.',
   ],
   'quota-nearly-full': [
     'warning',
     'The database is nearly full',
-    'Run "ctl compact REVISION" to discard old versions of keys, set --auto-compaction-retention, or raise --quota-backend-bytes on all members.',
+    'Run "ctl compact REVISION" to discard old versions of keys, delete keys, or raise --quota-backend-bytes on all members.',
   ],
   'memory-nearly-full': [
     'warning',
     'The data has nearly outgrown the memory',
-    'Run "ctl compact REVISION" to discard old versions of keys, set --auto-compaction-retention, delete keys, or give the voters more memory.',
+    'Run "ctl compact REVISION" to discard old versions of keys, delete keys, or give the voters more memory.',
   ],
   'compaction-delayed': [
     'info',

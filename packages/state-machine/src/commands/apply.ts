@@ -3,7 +3,7 @@
  * counts it. The new state depends only on the old one and the entry, so that it is the same on every member. Keys and
  * values are read for the result only where somebody waits for it.
  */
-import { LongChange, NO_RESPONSE } from '@understudy/mvcc';
+import { type Caller, LongChange, NO_RESPONSE } from '@understudy/mvcc';
 import type { Command as LoggedCommand } from '@understudy/raft-node';
 import { type AppliedState, type Command, LimitedRequest, type Observers, type Refusal } from './command.js';
 import { decodeEntry } from './entry.js';
@@ -31,19 +31,20 @@ export function applyCommand(
     refuseBeforeRaise(command, state);
   const result = reason === null ? command.apply(request, state, entry, allowance) : { ok: false as const, reason };
   if (result instanceof LongChange) {
-    return result.whenDone((done) => observeApplied(command, request, done, observers, beganMs)) as never;
+    return result.whenDone((done) => observeApplied(command, request, caller, done, observers, beganMs)) as never;
   }
-  observeApplied(command, request, result, observers, beganMs);
+  observeApplied(command, request, caller, result, observers, beganMs);
   return result as ApplyResult;
 }
 
 function observeApplied(
   command: Command,
   request: object,
+  caller: Caller | null,
   result: object,
   observers: Observers,
   beganMs: number,
 ): void {
   observers.counts.took(command, result, beganMs);
-  command.observe?.(result, observers, request);
+  command.observe?.(result, observers, request, caller);
 }

@@ -2,8 +2,9 @@
  * The type of a replicated command: its encoding, who may propose it, how much space it needs, and how it is applied.
  * `table.ts` lists all commands.
  */
-import type { Allowance, AuthReason, LongChange, Mvcc } from '@understudy/mvcc';
+import type { Allowance, AuthReason, Caller, LongChange, Mvcc } from '@understudy/mvcc';
 import type { MethodPermission } from '@understudy/protocol';
+import type { Deletion } from '../records/deletion-record.js';
 import type { TokenGrant } from '../records/token-grant.js';
 import type { Tables } from '../tables/tables.js';
 import type { ApplyCounts } from './apply-counts.js';
@@ -37,7 +38,7 @@ export interface Command<Request extends object = object, Result extends object 
    * Called when the command is applied or refused, to count it and to notify listeners. Must not change replicated
    * state.
    */
-  observe?(result: Result | Refusal, observers: Observers, request: Request): void;
+  observe?(result: Result | Refusal, observers: Observers, request: Request, caller: Caller | null): void;
 }
 
 /** The `local` of a proposal whose result may take only so much memory. */
@@ -81,6 +82,8 @@ export interface ApplyListener {
   changed(table: keyof Tables): void;
   /** A user has authenticated. */
   granted(token: TokenGrant): void;
+  /** A request has deleted many keys. */
+  deleted(deletion: Deletion): void;
 }
 
 /**

@@ -1,4 +1,5 @@
-/** The command that adds to the ring of events. It is applied despite alarms, since these are among the events. */
+/** The commands that add to the ring of events. They are applied despite alarms, since these are among the events. */
+import { deletionsCodec } from '../records/deletion-record.js';
 import { eventsCodec } from '../records/event-record.js';
 import { tableCommand } from './command.js';
 
@@ -8,6 +9,16 @@ export const recordEvents = tableCommand('ladder')({
   codec: eventsCodec,
   apply: ({ events }, { ladder }) => {
     for (const event of events) ladder.events.add(event);
+    return { ok: true as const };
+  },
+});
+
+export const recordDeletions = tableCommand('ladder')({
+  kind: 71,
+  since: 6,
+  codec: deletionsCodec,
+  apply: ({ deletions }, { ladder }) => {
+    ladder.events.addDeletions(deletions);
     return { ok: true as const };
   },
 });

@@ -8,6 +8,7 @@ import {
   TxnRequest,
 } from '@understudy/protocol';
 import { command } from './command.js';
+import { rangeDeletion, txnDeletion } from './deletions.js';
 
 /** What a key adds to the state, beyond its own bytes and those of its value. */
 const KEY_OVERHEAD_BYTES = 256;
@@ -37,8 +38,10 @@ export const deleteRange = command({
   needsSpace: 0,
   reusesRequest: true,
   apply: (request, { mvcc }, _entry, allowance) => mvcc.startDeleteRange(request, allowance),
-  observe: (_result, { counts }) => {
+  observe: (result, { counts, listener }, request, caller) => {
     counts.deletes += 1;
+    const deletion = result.ok ? rangeDeletion(request, result, caller) : null;
+    if (deletion !== null) listener.deleted(deletion);
   },
 });
 
@@ -50,8 +53,11 @@ export const txn = command({
   needsSpace: bytesOfTxn,
   reusesRequest: true,
   apply: (request, { mvcc }, _entry, allowance) => mvcc.startTxn(request, allowance),
-  observe: (result, { counts }) => {
-    if (result.ok) counts.addTxn(result);
+  observe: (result, { counts, listener }, request, caller) => {
+    if (!result.ok) return;
+    counts.addTxn(result);
+    const deletion = txnDeletion(request, result, caller);
+    if (deletion !== null) listener.deleted(deletion);
   },
 });
 

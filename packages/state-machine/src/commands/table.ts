@@ -3,7 +3,7 @@
 import { strict as assert } from 'node:assert';
 import type { MemberRecord, PublishOutcome } from '@understudy/cluster/internal/tables';
 import { changeAuth, givePassword, grantToken } from './access.js';
-import { changeAlarms, raiseAlarm } from './alarms.js';
+import { changeAlarms, clearSpaceAlarms, raiseAlarm, raiseSpaceAlarm } from './alarms.js';
 import { nameBackupOwner, recordBackups } from './backups.js';
 import {
   forgetStandbys,
@@ -18,7 +18,7 @@ import {
   setSilences,
 } from './cluster.js';
 import type { Command } from './command.js';
-import { recordEvents } from './events.js';
+import { recordDeletions, recordEvents } from './events.js';
 import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { setMemoryLimit } from './memory.js';
@@ -40,6 +40,8 @@ export const commands = {
   grantToken,
   changeAlarms,
   raiseAlarm,
+  raiseSpaceAlarm,
+  clearSpaceAlarms,
   // An inferred type would be declared through the server, which exports `MemberRecord` too.
   publishMember: publishMember as Command<MemberRecord, PublishOutcome>,
   setMemoryLimit,
@@ -51,6 +53,7 @@ export const commands = {
   setLeave,
   setSilences,
   recordEvents,
+  recordDeletions,
   registerStandbys,
   forgetStandbys,
   reserveStandby,

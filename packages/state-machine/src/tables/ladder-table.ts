@@ -85,7 +85,7 @@ export class LadderTable extends AutomationTable {
     if (key[1] === ROWS.backups) this.#backups = ladderRowContent(value) as BackupsRow;
     else if (key[1] === ROWS.memoryLimits) this.#memoryLimits = ladderRowContent(value) as MemoryLimit[];
     else if (key[1] === ROWS.pendingRaise) this.#pendingRaise = ladderRowContent(value) as RevisionRaise | null;
-    else if (key[1] === EVENT_ROWS) this.events.load(ladderRowContent(value));
+    else if (key[1] === EVENT_ROWS) this.events.load(key, ladderRowContent(value));
     else super.load({ key, value });
   }
 }

@@ -25,7 +25,8 @@ import {
   withCommand,
 } from '@understudy/membership/internal';
 import type { ReplicatedState } from '@understudy/state-machine';
-import { keptDataProblem, localProblems, spaceProblems } from '../../member/health/problems.js';
+import { keptDataProblem, localProblems } from '../../member/health/problems.js';
+import { spaceProblems } from '../../member/health/space-problems.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
 import { describeStandbys, unreachableStandbys } from '../standby-outages.js';

@@ -5,18 +5,11 @@ import { namedMember, ownFault } from '@understudy/cluster/internal/machine';
 import { type Problem, problemOf } from '@understudy/membership';
 import { AlarmType } from '@understudy/mvcc';
 import { binaryBytes } from '@understudy/protocol/internal';
-import type { ReplicatedState } from '@understudy/state-machine';
 import type { Member } from '../member.js';
 import { migrationProblems } from '../migration-status.js';
 import { certificateProblems } from './certificate-problems.js';
 import { DETECTORS } from './detectors.js';
-
-/** The share of the quota or of the memory at which their alerts fire too. */
-const NEARLY_FULL = 0.8;
-const WITHOUT_HISTORY = {
-  quota: 'No history is left to discard. Delete keys and compact, or raise --quota-backend-bytes on all members.',
-  memory: 'No history is left to discard. Delete keys and compact, revoke leases, or give the voters more memory.',
-};
+import { noSpaceProblem } from './space-problems.js';
 
 /** The conditions that are problems of the same name, without details. */
 const OWN_CONDITIONS = ['disk-stalled', 'disk-failed', 'disk-full', 'withheld'] as const;
@@ -60,69 +53,22 @@ export function keptDataProblem(machine: Parameters<typeof problemOf>[1], { name
   return problemOf('data-set-aside', machine, `${binaryBytes(bytes)} in ${names.join(', ')}`);
 }
 
-/** The replicated alarms, which stop writes. `shortage` says whose memory is full, if that is the cause. */
-export function storeAlarms(state: ReplicatedState, shortage: string | null = null): Problem[] {
+/** The replicated alarms, which stop writes. */
+export function storeAlarms(member: Member): Problem[] {
+  const { state } = member;
   return state.mvcc.alarms
     .list()
     .map(({ type, memberId }) =>
       type === AlarmType.corrupt
         ? problemOf('CORRUPT', namedMember(state, memberId))
-        : noSpaceProblem(state, memberId, shortage),
+        : noSpaceProblem(member, memberId),
     );
-}
-
-function noSpaceProblem(state: ReplicatedState, memberId: number, shortage: string | null): Problem {
-  const problem = problemOf('NOSPACE', namedMember(state, memberId), shortage ?? '');
-  if (state.mvcc.compactedRevision < state.mvcc.revision) return withRevision(problem, state);
-  const remedy = WITHOUT_HISTORY[shortage === null ? 'quota' : 'memory'];
-  return { ...problem, remedy: `${remedy} Then run "ctl defrag --cluster" and "ctl alarm disarm".` };
-}
-
-/** The warning that precedes NOSPACE, for the limit that comes first. */
-export function spaceProblems(member: Member): Problem[] {
-  const { state } = member;
-  const [quota, memory] = [quotaShare(member), member.memory.usedShare()];
-  if (Math.max(quota, memory) <= NEARLY_FULL || state.mvcc.alarms.active(AlarmType.noSpace)) return [];
-  const problem =
-    quota >= memory
-      ? problemOf('quota-nearly-full', null, `${Math.round(100 * quota)}% of its quota is used`)
-      : problemOf(
-          'memory-nearly-full',
-          null,
-          `it takes ${Math.round(100 * memory)}% of what the smallest voter has for it`,
-        );
-  const { revision, compactedRevision } = state.mvcc;
-  if (compactedRevision < revision)
-    return [{ ...withRevision(problem, state), command: { args: ['compact', String(revision)] } }];
-  return [{ ...problem, remedy: WITHOUT_HISTORY[quota >= memory ? 'quota' : 'memory'] }];
-}
-
-/** Makes the remedy's command ready to paste. */
-function withRevision(problem: Problem, { mvcc }: ReplicatedState): Problem {
-  return { ...problem, remedy: problem.remedy.replace('REVISION', String(mvcc.revision)) };
-}
-
-/** NOSPACE outlasts its cause, and a needless compaction would discard history. Another member may still be full. */
-function withDisarmAdvice(alarm: Problem, member: Member): Problem {
-  const share = quotaShare(member);
-  if (alarm.code !== 'NOSPACE' || share > NEARLY_FULL || member.memory.shortage() !== null || member.diskFull())
-    return alarm;
-  const usage = `${member.config.name} uses only ${Math.round(100 * share)}% of its quota`;
-  return {
-    ...alarm,
-    command: { args: ['alarm', 'disarm'] },
-    remedy: `Run "ctl alarm disarm": ${usage}. If the alarm returns, check the quota and the disk of each member, or delete keys and compact.`,
-  };
-}
-
-function quotaShare({ state, config }: Member): number {
-  return state.mvcc.stats().bytes / config.quotaBackendBytes;
 }
 
 export function localProblems(member: Member): Problem[] {
   const { state } = member;
   return [
-    ...storeAlarms(state, member.memory.shortage()).map((alarm) => withDisarmAdvice(alarm, member)),
+    ...storeAlarms(member),
     ...ownProblems(member),
     ...migrationProblems(member),
     ...member.peerFaults().map(({ memberId, cause }) => problemOf('unreachable', namedMember(state, memberId), cause)),

@@ -2,7 +2,7 @@
 import type { Tasks } from '@understudy/cluster/internal/machine';
 import { type Problem, problemOf } from '@understudy/membership';
 import type { Environment } from '../../environment.js';
-import { spaceProblems } from '../health/problems.js';
+import { spaceProblems } from '../health/space-problems.js';
 import type { Member } from '../member.js';
 
 const CHECK_INTERVAL_MS = 500;

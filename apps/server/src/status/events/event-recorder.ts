@@ -16,7 +16,7 @@ const RETRY_MS = 500;
 /** The size limits, in bytes. With these, the whole ring fits one message. */
 const MAX_TEXT = 600;
 const MAX_DETAIL = 300;
-const MAX_NAME = 128;
+export const MAX_NAME = 128;
 
 export class EventRecorder {
   readonly #member: Member;
@@ -71,7 +71,7 @@ export class EventRecorder {
   }
 }
 
-function cut(text: string, maxBytes: number): string {
+export function cut(text: string, maxBytes: number): string {
   if (Buffer.byteLength(text) <= maxBytes) return text;
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(maxBytes - Buffer.byteLength('…')));
   return `${text.slice(0, read)}…`;

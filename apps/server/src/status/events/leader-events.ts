@@ -27,7 +27,7 @@ export function recordLeaderEvents(member: Member, { executor }: Ladder, recorde
   const silences = followOutages(state, () => (node.isLeader ? executor.view().members : []));
   state.on('ladder', () => record(silences()));
   const stalls = followOwnStalls(member);
-  const alarms = followAlarms(state);
+  const alarms = followAlarms(member);
   repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record([...alarms(), ...stalls()]));
   const standbys = followStandbys();
   repeat(member, RECONNECT_MS, () => {
@@ -113,11 +113,11 @@ export function followStandbys(): (standbys: readonly StandbyView[], nowMs: numb
 }
 
 /** The returned function gives the changes since its last call. */
-function followAlarms(state: ReplicatedState): () => NewEvent[] {
-  let known = storeAlarms(state);
+function followAlarms(member: Member): () => NewEvent[] {
+  let known = storeAlarms(member);
   return () => {
     const before = known;
-    known = storeAlarms(state);
+    known = storeAlarms(member);
     const without = (all: typeof known, others: typeof known) =>
       all.filter(({ code, memberId }) => !others.some((other) => other.code === code && other.memberId === memberId));
     return [
@@ -129,7 +129,7 @@ function followAlarms(state: ReplicatedState): () => NewEvent[] {
           kind: 'alarm',
           type: kind,
           outcome: 'cleared',
-          text: `lower alarm ${kind} of ${nameById(state, memberId)}`,
+          text: `lower alarm ${kind} of ${nameById(member.state, memberId)}`,
         };
       }),
     ];
