@@ -40,6 +40,14 @@ describe('a watch', () => {
     expect([gone?.kv.keyText(), gone?.kv.version, gone?.prevKv?.text()]).toEqual(['k', 0, 'new']);
   });
 
+  it('learns on request that nothing has changed up to the current revision', async () => {
+    const watcher = client.watch('k');
+    await watcher.started;
+    const { header } = await client.put('other', 'x');
+    watcher.requestProgress();
+    await expect.poll(() => watcher.nextRevision, { timeout: 10_000 }).toBe(header.revision + 1);
+  });
+
   it('from a revision receives past events first, then new ones', async () => {
     const { header } = await client.put('a/1', '1');
     await client.put('a/2', '2');

@@ -117,6 +117,10 @@ export class WatchStream implements WatchSink {
     this.leave?.();
   }
 
+  requestProgress(): void {
+    this.channel?.requestProgress();
+  }
+
   private async open(avoid: EndpointState | undefined): Promise<void> {
     try {
       const route = { pinned: this.pinned, avoid, readerTurn: this.readerTurn };

@@ -142,6 +142,14 @@ export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   /**
+   * Asks the server up to which revision this watch has everything. Its answer advances `nextRevision`, also if no key
+   * has changed. A request is lost if the watch is not connected, so ask again until `nextRevision` is high enough.
+   */
+  requestProgress(): void {
+    this.stream.requestProgress();
+  }
+
+  /**
    * Yields batches of whole revisions instead of single events; with `progress`, also empty ones.
    * @throws ClientError OUT_OF_RANGE with `compactRevision` or `clusterChange`, or the reason why the server refuses
    * the watch
