@@ -11,3 +11,4 @@ export {
 } from '../making/compare-survivor.js';
 export { NEXT_TIMELINE } from '../making/ledger.js';
 export { findSeedUse, isSamePlace, recordSeedUse } from '../making/seed.js';
+export { type ConfirmedBackup, readPutsAfter, readStateAt } from '../restore/own-history.js';

@@ -1,4 +1,5 @@
 /** For Understudy's own packages. It may change in any release. */
+export { keyValueOf } from '../records/version-record.js';
 export { encodeVersion, packVersions } from '../snapshot/pack-snapshot.js';
 export { damaged as damagedSnapshot } from '../snapshot/record-verifier.js';
 export { type ParsedSnapshot, SnapshotParser } from '../snapshot/snapshot-parser.js';
