@@ -7,7 +7,7 @@ import { unknownCommand } from './suggestions.js';
 
 /** Subheadings of the commands, in the order in which they are shown. */
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
-  ' Keys:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
+  ' Keys:': ['put', 'get', 'del', 'undelete', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
   ' Cluster:': [
     'init',
     'bootstrap',

@@ -31,6 +31,7 @@ import { addServiceCommands } from './commands/service.js';
 import { addSnapshotCommands } from './commands/snapshot.js';
 import { addStatusCommand } from './commands/status.js';
 import { addTxnCommand } from './commands/txn.js';
+import { addUndeleteCommand } from './commands/undelete.js';
 import { addUserCommands } from './commands/user.js';
 import { addVersionCommand } from './commands/version.js';
 import { addWalCommands } from './commands/wal.js';
@@ -75,6 +76,7 @@ export function buildProgram(context: RunContext, called?: string): Command {
 }
 
 function addOtherCommands(program: Command, context: RunContext): void {
+  addUndeleteCommand(program, context);
   addTxnCommand(program, context);
   addWatchCommand(program, context);
   addLeaseCommands(program, context);

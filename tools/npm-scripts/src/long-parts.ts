@@ -43,7 +43,10 @@ const PARTS = {
     paths: /\/e2e\/(damage|corruption|power-cut|.*-kills|killed-|member-faults|hostile-|small-|values\/)/,
   },
   extremes: { about: 'extreme requests at members with 512 MiB and a full store', paths: /\/e2e\/extremes\// },
-  backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
+  backups: {
+    about: 'backups to an S3 server, under kills and compactions; a large undelete',
+    paths: /\/e2e\/(backup|undelete)-/,
+  },
   migrations: { about: 'migrations from a running etcd', paths: /\/e2e\/migrate/ },
   hosts: {
     about: "the manual's commands and people's mistakes, on booted hosts with systemd",

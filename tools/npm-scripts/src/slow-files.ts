@@ -23,6 +23,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/second-disaster.test.ts',
   'apps/ctl/test/e2e/snapshot-save.test.ts',
   'apps/ctl/test/e2e/status.test.ts',
+  'apps/ctl/test/e2e/undelete-backups.test.ts',
   'apps/ctl/test/e2e/users.test.ts',
   'apps/ctl/test/e2e/wal-engines.test.ts',
   'apps/ctl/test/e2e/wal.test.ts',

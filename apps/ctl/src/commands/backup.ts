@@ -5,8 +5,7 @@ import type { Command } from 'commander';
 import { addArchiveFlags, withArchive } from '../backups/archive-flags.js';
 import { timeText } from '../backups/time-argument.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
-import { resolveGlobalFlags } from '../global-flags.js';
-import { type Io, lineWriter } from '../io.js';
+import { lineWriter } from '../io.js';
 import { backupLines } from '../output/backup-status.js';
 import { humanBytes } from '../output/human-bytes.js';
 import { textTable } from '../output/text-table.js';
@@ -16,6 +15,7 @@ import { progressOf } from '../snapshots/progress.js';
 import { counted } from '../snapshots/summary.js';
 import { addBackupRestore } from './backup-restore.js';
 import { commandGroup } from './command-group.js';
+import { wantsJson } from './wants-json.js';
 
 const { methods } = BackupService;
 /** Unless --command-timeout is given: a full backup of a large store takes minutes. */
@@ -135,10 +135,4 @@ function verify(command: Command, { io }: RunContext): Promise<void> {
       throw new CtlError(ExitCode.error, `${archive.store.url} has ${counted(faults.length, 'fault')}`);
     if (newest === null) throw new CtlError(ExitCode.error, `${archive.store.url} has no backup`);
   });
-}
-
-function wantsJson(command: Command, io: Io): boolean {
-  const { writeOut } = resolveGlobalFlags(command, io.env);
-  if (['simple', 'table', 'json'].includes(writeOut)) return writeOut === 'json';
-  throw new CtlError(ExitCode.badFeature, `backup ${command.name()} prints simple, table or json, not ${writeOut}`);
 }

@@ -9,7 +9,7 @@ import { CONSISTENCY, type ConsistencyFlag, isSerializable } from './consistency
 /** Converts a word of the command line, or of a transaction's line, to the bytes that it means. */
 export type WordBytes = (word: string) => Uint8Array;
 
-interface RangeFlags {
+export interface RangeFlags {
   prefix?: boolean;
   fromKey?: boolean;
 }
@@ -136,10 +136,14 @@ export interface DelFlags extends RangeFlags {
   prevKv?: boolean;
 }
 
-export function addDelFlags(command: Command): Command {
+export function addRangeFlags(command: Command): Command {
   return command
     .option('--prefix', 'all keys with the prefix <key>')
-    .option('--from-key', 'all keys from <key> on, in byte order')
+    .option('--from-key', 'all keys from <key> on, in byte order');
+}
+
+export function addDelFlags(command: Command): Command {
+  return addRangeFlags(command)
     .option('--range', 'no effect: a range is deleted without a delay')
     .option('--prev-kv', 'print what was deleted');
 }
@@ -148,7 +152,7 @@ export function delRequest(words: readonly string[], flags: DelFlags, bytes: Wor
   return DeleteRangeRequest.create({ ...rangeOf('del', words, flags, bytes), prevKv: flags.prevKv ?? false });
 }
 
-function rangeOf(
+export function rangeOf(
   command: string,
   words: readonly string[],
   flags: RangeFlags,

@@ -103,7 +103,11 @@ export class FolderHosts {
   }
 
   run(n: number, ...words: string[]): Promise<Ended> {
-    return runProgram('nsenter', this.#on(n, words), {}, '', CTL_MS);
+    return this.runWithin(CTL_MS, n, words);
+  }
+
+  runWithin(timeoutMs: number, n: number, words: readonly string[]): Promise<Ended> {
+    return runProgram('nsenter', this.#on(n, words), {}, '', timeoutMs);
   }
 
   ctl(n: number, line: string): Promise<Ended> {

@@ -267,6 +267,13 @@ describeManual('upgrades and recovery', () => {
     });
   }
 
+  it('undoes a delete', async () => {
+    const operator = await threeVoters(3, START_PLAIN);
+    await operator.run(1, 'for n in 1 2 3; do ctl put jobs/$n old; done; ctl del jobs/ --prefix; ctl put jobs/2 newer');
+    await operator.follow(read('disasters.md', 'Undo a delete')());
+    expect(await operator.run(2, 'ctl get jobs/ --prefix --print-value-only')).toBe('old\nnewer\nold\n');
+  });
+
   it('restores a backup onto new addresses, once the folder lists them', async () => {
     const operator = await withFolder(6, { backups: true });
     await deploy(operator);
