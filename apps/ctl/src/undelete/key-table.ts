@@ -4,7 +4,7 @@ import { DatabaseSync } from 'node:sqlite';
 import type { KeyValue } from '@understudy/mvcc';
 
 /**
- * - `restorable`: nothing speaks against putting it back
+ * - `restorable`: it is absent, and there is no reason to skip it
  * - `leased`: it had a lease at the revision, or got one before its delete
  * - `rewritten`: it was created again after its delete, whether or not it still exists
  * - `too-large`: the server refuses the transaction that would put it back

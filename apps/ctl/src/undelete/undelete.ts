@@ -1,4 +1,4 @@
-// The steps of an undelete: read the keys of the old state, drop those that were never deleted, follow every put since
+// The steps of an undelete: read the keys of the old state, exclude those that exist now, follow every put since
 // then, and put back the keys that none of them has created again. Nothing is written before all those puts are known.
 import { type Client, ClientError, type KeyRange, toWireRange } from '@understudy/client';
 import { BackupService, etcdErrorName } from '@understudy/protocol';
@@ -48,7 +48,7 @@ export async function undelete(scope: Omit<Deps, 'table' | 'progress'>, request:
 async function restore(deps: Deps, { keys, moment, isDryRun }: Request): Promise<OldState> {
   await checkCluster(deps.client, keys, moment);
   const old = await readOldKeys(deps, keys, moment);
-  if (deps.table.count() > 0) await dropSurvivors(deps, keys, old.revision);
+  if (deps.table.count() > 0) await excludePresentKeys(deps, keys, old.revision);
   if (deps.table.count() === 0) return old;
   const watch = await followPuts(deps, keys, old.revision);
   try {
@@ -89,13 +89,19 @@ async function readOldKeys(deps: Deps, keys: KeyRange, moment: Moment): Promise<
   return { revision: await oldKeysFromBackups(deps, keys, moment), source: 'backups' };
 }
 
-/** A key that is deleted after this step stays deleted. Each page is of the newest revision, so no compaction ends it. */
-async function dropSurvivors({ client, table, progress }: Deps, keys: KeyRange, revision: number): Promise<void> {
+/**
+ * Afterwards, only absent keys are restorable, so a key that is deleted later stays deleted. Each page is of the newest
+ * revision, so no compaction ends the pass.
+ */
+async function excludePresentKeys({ client, table, progress }: Deps, keys: KeyRange, revision: number): Promise<void> {
   let count = 0;
   progress.show(() => `Comparing with the current keys: ${counted(count, 'key')}`);
   for (let rest = keys; ;) {
     const { kvs, more } = await client.range(rest, { keysOnly: true, limit: PAGE_KEYS });
-    for (const { key, createRevision } of kvs) if (createRevision <= revision) table.remove(key);
+    for (const kv of kvs) {
+      if (kv.createRevision <= revision) table.remove(kv.key);
+      else table.noteLater(kv, revision);
+    }
     count += kvs.length;
     const last = kvs.at(-1);
     if (!more || last === undefined) return;
@@ -137,7 +143,9 @@ async function write({ client, table, progress, io, flags }: Deps, watch: PutWat
       ? [ExitCode.interrupted, 'interrupted']
       : [exitCodeOf(cause), describeError(cause)];
     const done = `${written} of ${counted(total, 'key')}`;
-    throw new CtlError(code, `${text}; at least ${done} are restored, and the same command continues`, { cause });
+    throw new CtlError(code, `${text}; at least ${done} are restored, and a repeat of this command continues`, {
+      cause,
+    });
   });
 }
 
@@ -145,7 +153,7 @@ function failIfIncomplete(table: KeyTable, { revision }: OldState): void {
   const [revived, tooLarge] = [table.count('revived'), table.count('too-large')];
   const faults = [
     revived > 0 &&
-      `${counted(revived, 'key')} came back after a client's delete; delete those of the warnings if unwanted`,
+      `${counted(revived, 'key')} came back just after a client's delete; the warnings name what to delete again`,
     tooLarge > 0 &&
       `${counted(tooLarge, 'key')} of revision ${revision} did not fit; raise --max-request-bytes of the servers, and repeat this command`,
   ].filter((fault) => fault !== false);

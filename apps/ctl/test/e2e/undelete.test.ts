@@ -136,7 +136,7 @@ it('continues after an interrupt, and revives no key that was consumed in betwee
   const interrupt = new AbortController();
   aroundNextTxn({ after: () => interrupt.abort() });
   const first = await ctl(['undelete', 'g/', '--prefix', `--rev=${revision}`], { interrupted: interrupt.signal });
-  expect(first).toMatchObject({ code: 5, stderr: expect.stringContaining('the same command continues') });
+  expect(first).toMatchObject({ code: 5, stderr: expect.stringContaining('a repeat of this command continues') });
   const { deleted: consumed } = await client.delete({ prefix: 'g/' });
   expect(consumed).toBeGreaterThan(0);
   expect((await undelete('g/', revision)).stdout).toContain(`Restored ${200 - consumed} keys`);
