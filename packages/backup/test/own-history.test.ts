@@ -94,6 +94,16 @@ test('the backups of a cluster with the same ids and revisions are refused', asy
   await expect(putRevisions(theirs.archive, mine.confirmed, 1)).rejects.toMatchObject({ code: 'other-cluster' });
 });
 
+test('a state that the key does not vouch for has a warning', async () => {
+  const [archive, member] = [await newArchive(), await TestMember.open()];
+  const revision = member.put('a', 'plain');
+  const confirmed = confirmedBy(await member.backUp(archive));
+  const withKey = { ...archive, keys: [randomBytes(32)] };
+  const readAll = async (changes: AsyncIterable<unknown>) => void (await Array.fromAsync(changes));
+  const { warnings } = await readStateAt(withKey, confirmed, { revision, temporaryFolder }, readAll);
+  expect(warnings).toEqual([expect.stringContaining('is not encrypted')]);
+});
+
 test('changes of another history do not fill a gap', async () => {
   const sites = [];
   for (const value of ['mine', 'theirs']) {

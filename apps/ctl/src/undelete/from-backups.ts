@@ -10,7 +10,7 @@ import type { Command } from 'commander';
 import { archiveFlagsOf, withArchive } from '../backups/archive-flags.js';
 import { timeText } from '../backups/time-argument.js';
 import { CtlError, describeError, ExitCode } from '../exit-code.js';
-import type { Io } from '../io.js';
+import { type Io, lineWriter } from '../io.js';
 import { hexId } from '../output/byte-text.js';
 import { humanBytes } from '../output/human-bytes.js';
 import type { KeyTable } from './key-table.js';
@@ -52,10 +52,12 @@ export function oldKeysFromBackups(deps: BackupDeps, keys: KeyRange, moment: Mom
       : { why: 'only backups have the times of revisions', wayOut: 'give --rev instead' };
   return withOwnBackups(deps, { ...need, upTo: moment }, async (archive, confirmed) => {
     const { readStateAt } = await import('@understudy/backup/internal');
-    return readStateAt(archive, confirmed, { ...moment, ...readOptions(deps) }, (changes) => {
+    const state = await readStateAt(archive, confirmed, { ...moment, ...readOptions(deps) }, (changes) => {
       deps.table.clear();
       return readChanges(deps, changes, keys, (change) => deps.table.noteOld(change));
     });
+    for (const warning of state.warnings) lineWriter(deps.io.stderr)(`Warning: ${warning}`);
+    return state.revision;
   });
 }
 

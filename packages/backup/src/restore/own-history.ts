@@ -36,15 +36,16 @@ interface ReadOptions extends Transfer {
 type Changes = AsyncIterable<readonly KeyValue[]>;
 
 /**
- * Passes `read` the changes that lead from no keys to the target, and resolves with the target's revision. If a backup
- * turns out to be damaged, `read` is called again and must start over. Throws BackupError.
+ * Passes `read` the changes that lead from no keys to the target, and resolves with the target's revision and the
+ * warnings of a restore. If a backup turns out to be damaged, `read` is called again and must start over. Throws
+ * BackupError.
  */
 export async function readStateAt(
   archive: Archive,
   confirmed: ConfirmedBackup,
   options: Omit<RestoreTarget, 'timeline'> & ReadOptions,
   read: (changes: Changes) => Promise<void>,
-): Promise<number> {
+): Promise<{ readonly revision: number; readonly warnings: readonly string[] }> {
   const { listed } = await findOwn(archive, confirmed, options.signal);
   const spool = await Spool.open(archive, options.temporaryFolder);
   try {
@@ -53,7 +54,7 @@ export async function readStateAt(
       await read(decoded(replayChain(state, chain, spool, options.signal)));
       return { state };
     });
-    const { state, fork } = chosen;
+    const { state, fork, warnings } = chosen;
     if (fork !== null) {
       throw new BackupError('other-cluster', `the backups have two histories at revision ${state.revision}`);
     }
@@ -61,7 +62,7 @@ export async function readStateAt(
       const text = `the backups do not show the revision of ${isoTime(state.limit.timeMs)} for certain; it may be ${state.revision} or a later one`;
       throw new BackupError('not-found', text);
     }
-    return state.revision;
+    return { revision: state.revision, warnings };
   } finally {
     await spool.close();
   }
