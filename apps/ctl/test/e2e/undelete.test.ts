@@ -1,6 +1,7 @@
 // undelete from the history of a real server. Each test has its own prefix.
+import { execFileSync } from 'node:child_process';
 import { type Client, ClientError } from '@understudy/client';
-import { TestCluster } from '@understudy/testbed';
+import { TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { type CaptureOptions, capture } from '../capture.js';
 import { connect } from './backups.js';
@@ -92,10 +93,23 @@ it.each([
     ['2', '3'],
   ],
   [['zb/3', 'zb/1'], []],
+  [
+    ['', '--prefix'],
+    ['1', '2', '3'],
+  ],
 ])('takes the keys %j as del does', async (words, expected) => {
   const revision = await deleted('zb/', ['1', '2', '3']);
   expect(await ctl(['undelete', ...words, `--rev=${revision}`])).toMatchObject({ code: 0 });
   expect(Object.keys(await textsUnder(client, 'zb/'))).toEqual(expected);
+});
+
+it('takes the command that the event of a delete suggests', async () => {
+  const prefix = "-it's a $key/";
+  await deleted(prefix, numbers(10));
+  const [, line] = await waitUntil('the event', async () => /undo: ctl (.*)/.exec((await ctl(['events'])).stdout));
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${line}`], { encoding: 'utf8' });
+  expect(await ctl(words.trimEnd().split('\n'))).toMatchObject({ code: 0 });
+  expect(Object.keys(await textsUnder(client, prefix))).toEqual(numbers(10));
 });
 
 it('prints any key as text, and as base64 in JSON', async () => {
