@@ -1,8 +1,9 @@
 /** A text field turns every line end into LF. These functions keep the line ends of a value through an edit. */
-import { diffArrays } from 'diff';
+import { diffLines } from './line-diff.js';
 
 const LINE_END = /\r\n|\r|\n/g;
-const TIME_LIMIT_MS = 1000;
+/** More would make each keystroke slow. */
+const MAX_CHANGED_LINES = 1000;
 
 export function withLineFeeds(text: string): string {
   return text.replace(LINE_END, '\n');
@@ -15,11 +16,11 @@ export function restoreLineEnds(edited: string, original: string): string {
   const usual = ['\n', '\r\n', '\r'].reduce((best, kind) => (count(kind) > count(best) ? kind : best));
   const lines = edited.split('\n');
   if (count(usual) === ends.length) return lines.join(usual);
-  const parts = diffArrays(original.split(LINE_END), lines, { timeout: TIME_LIMIT_MS }) ?? [];
+  const changes = diffLines(original.split(LINE_END), lines, MAX_CHANGED_LINES) ?? [];
   let next = 0;
-  const kept = parts.flatMap(({ added, removed, value }) => {
-    const own = value.map(() => (added ? usual : ends[next++]));
-    return removed ? [] : own;
+  const kept = changes.flatMap(([sign]) => {
+    const end = sign === '+' ? usual : ends[next++];
+    return sign === '-' ? [] : [end];
   });
   return lines.map((line, at) => (at === lines.length - 1 ? line : line + (kept[at] ?? usual))).join('');
 }
