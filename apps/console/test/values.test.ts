@@ -55,6 +55,8 @@ it.each(['text', 'escaped', 'hex'] as const)('a value survives a text field as %
 
 it.each([
   ['db host/größe/ключ', 'db host/größe/ключ'],
+  ['latency_\u03bcs', 'latency_\u03bcs'],
+  ['t\u03bfp', 't\\xce\\xbfp'],
   [' a  b /c ', '\\x20a\\x20\\x20b\\x20/c\\x20'],
   ['a\u00a0b\u200d', 'a\\xc2\\xa0b\\xe2\\x80\\x8d'],
   ['cafe\u0301', 'cafe\\xcc\\x81'],

@@ -10,8 +10,11 @@ const INVISIBLE = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}\u200b\ufeff]|\\(?=x[0-9a-
 /** Characters without a shape, and every space but a single ordinary one inside a path segment. */
 const BLANK = /[\p{Default_Ignorable_Code_Point}\p{Cf}\u2800]|[^\P{Zs} ]|(?<=^|[ /]) | (?=$|[ /])/gu;
 const WORD = /[\p{L}\p{M}]+/gu;
-const LIKE_LATIN = /[\p{Script=Cyrillic}\p{Script=Greek}]/gu;
+/** Without the Greek letters that resemble no Latin one, such as those of units. */
+const LIKE_LATIN = /(?![δθλμξπφψΓΔΘΛΞΠΣΦΨΩ])[\p{Script=Cyrillic}\p{Script=Greek}]/gu;
 const ESCAPE = /\\x([0-9a-f]{2})/i;
+/** A key may have a megabyte. */
+const MAX_NAME_BYTES = 300;
 
 /** Null if the bytes are not UTF-8. */
 export function textOf(bytes: Uint8Array): string | null {
@@ -45,6 +48,11 @@ export function escapeBytes(bytes: Uint8Array, { keepLines = false } = {}): stri
     start = index + found.length;
   }
   return spelt + visible(strict.decode(bytes.subarray(start)));
+}
+
+/** For a row of a list. */
+export function shortName(name: Uint8Array): string {
+  return escapeBytes(name.subarray(0, MAX_NAME_BYTES)) + (name.length > MAX_NAME_BYTES ? '…' : '');
 }
 
 export function hasEscapes(text: string): boolean {

@@ -2,8 +2,11 @@
 import { compare, op } from '@understudy/client';
 import { client } from '../session/session.js';
 import { BoundConfirm, OutdatedError } from '../ui/bound-confirm.js';
+import type { RunOptions } from '../ui/dialog.js';
 import { plural } from '../ui/format.js';
-import { escapeBytes } from './byte-escapes.js';
+import { escapeBytes, shortName } from './byte-escapes.js';
+import { listKeys } from './listing.js';
+import { spanOfPrefix } from './spans.js';
 
 interface Props {
   readonly prefix: Uint8Array;
@@ -12,15 +15,30 @@ interface Props {
 }
 
 export function DeletePrefix({ prefix, onDeleted, onClose }: Props) {
+  const read = async (options: RunOptions) => {
+    // The count comes first, so that its revision also guards what the list shows.
+    const { count, header } = await client().range({ prefix }, { countOnly: true, ...options });
+    const request = { readable: [spanOfPrefix(prefix)], prefix, start: prefix, flat: false };
+    return { count, header, ...(await listKeys(client(), request, options)) };
+  };
   return (
     <BoundConfirm
       danger
       title="Delete all keys with this prefix?"
       done="Deleted."
-      read={({ signal }) => client().range({ prefix }, { countOnly: true, signal })}
+      read={read}
       action={(counted) => (counted === undefined ? 'Delete' : `Delete ${plural(counted.count, 'key')}`)}
       forbidden={({ count }) => (count === 0 ? 'No key has this prefix any more.' : undefined)}
-      effect={() => <p>This deletes the keys in its folders too.</p>}
+      effect={({ rows, next }) => (
+        <ul class="mono" aria-label="Keys and folders to delete">
+          {rows.map((row) => (
+            <li key={row.path.join()}>
+              {shortName(row.path)} {row.kind === 'folder' && `(${plural(row.keys, 'key')})`}
+            </li>
+          ))}
+          {next !== null && <li>and more</li>}
+        </ul>
+      )}
       run={async ({ header }, options) => {
         const unchanged = compare.modRevision({ prefix }, '<', header.revision + 1);
         const { succeeded } = await client().txn({ compare: [unchanged], success: [op.delete({ prefix })] }, options);

@@ -1,4 +1,4 @@
-/** One key: its value, its history, and what can be done with it. */
+/** One key: its value, or its last one if it was deleted, its history, and what can be done with it. */
 import { compare, type KeyValue, op } from '@understudy/client';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { go, href } from '../session/route.js';
@@ -6,9 +6,9 @@ import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { Confirm, type RunOptions } from '../ui/dialog.js';
 import { Card, Facts } from '../ui/layout.js';
-import { Empty, Loaded, Notice } from '../ui/states.js';
+import { Empty, Failure, Loaded, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
-import { consistency, needsQuorum } from './access.js';
+import { consistency, needsQuorum, whyNotPermitted } from './access.js';
 import { escapeBytes, unescapeBytes } from './byte-escapes.js';
 import { Editor } from './editor.js';
 import { History } from './history.js';
@@ -16,8 +16,9 @@ import { leaseName } from './lease-name.js';
 import { Paused } from './live.js';
 import type { Place } from './place.js';
 import { Restore } from './restore.js';
-import { covers, type KeyPermissions, spanOfKey } from './spans.js';
+import { type KeyPermissions, spanOfKey } from './spans.js';
 import { useChanges, useReloadAfter } from './use-changes.js';
+import { useDeletions } from './use-deletions.js';
 import { Value } from './value.js';
 
 interface Props {
@@ -26,26 +27,44 @@ interface Props {
   readonly access: KeyPermissions;
 }
 
+interface OpenDialog {
+  readonly kind: 'edit' | 'delete' | 'restore' | 'undelete';
+  readonly kv: KeyValue;
+}
+
 export function KeyDetail({ name, place, access }: Props) {
   const span = useMemo(() => spanOfKey(unescapeBytes(name)), [name]);
   const revision = /^[1-9]\d{0,15}$/.test(place.at ?? '') ? Number(place.at) : undefined;
-  const changes = useChanges(useMemo(() => (revision === undefined ? [span] : []), [span, revision]));
+  const changes = useChanges(useMemo(() => (revision === undefined ? [span] : []), [span, revision, access]));
   const load = useLoad(
     (signal) => client().get(span.from, { revision, consistency: consistency.value, signal }),
     [consistency.value],
   );
   useReloadAfter(changes, load);
-  const [dialog, setDialog] = useState<{ readonly kind: 'edit' | 'delete' | 'restore'; readonly kv: KeyValue } | null>(
-    null,
+  const isAbsent = load.value !== undefined && load.value.kv === undefined;
+  // The search is expensive, so a key that exists gets it only on request, and it does not start over with each change.
+  const [searches, setSearches] = useState(false);
+  if (isAbsent && !searches) setSearches(true);
+  const deletions = useDeletions(span.from, searches && changes.stopped === null);
+  const shownAt = revision ?? load.value?.header.revision ?? 0;
+  const deletedAt = isAbsent ? deletions.revisions.findLast((each) => each <= shownAt) : undefined;
+  const last = useLoad(
+    async (signal) =>
+      deletedAt === undefined
+        ? undefined
+        : client().get(span.from, { revision: deletedAt - 1, consistency: consistency.value, signal }),
+    [deletedAt],
   );
+  const shown = load.value?.kv ?? last.value?.kv;
+  const [dialog, setDialog] = useState<OpenDialog | null>(null);
   const heading = useRef<HTMLParagraphElement>(null);
   useEffect(() => heading.current?.focus(), []);
 
   const current = revision === undefined ? load.value?.kv : undefined;
-  const forbidden = covers(access.write, span) ? needsQuorum.value : 'None of your roles may write this key.';
+  const forbidden = whyNotPermitted(access, span) ?? needsQuorum.value;
   const restoreButton = (kv: KeyValue) =>
     kv.modRevision !== current?.modRevision && (
-      <Button small forbidden={forbidden} onClick={() => setDialog({ kind: 'restore', kv })}>
+      <Button small forbidden={forbidden} onClick={() => setDialog({ kind: isAbsent ? 'undelete' : 'restore', kv })}>
         Restore this version
       </Button>
     );
@@ -61,6 +80,11 @@ export function KeyDetail({ name, place, access }: Props) {
             Delete
           </Button>
         </>
+      )}
+      {isAbsent && shown && (
+        <Button small icon="refresh" forbidden={forbidden} onClick={() => setDialog({ kind: 'undelete', kv: shown })}>
+          Restore
+        </Button>
       )}
       <Button
         small
@@ -84,19 +108,44 @@ export function KeyDetail({ name, place, access }: Props) {
             </Notice>
           )}
           <Paused changes={changes} />
-          <Loaded load={load}>
-            {({ kv }) => (kv === undefined ? <Empty icon="key" title="There is no such key" /> : <Content kv={kv} />)}
+          {deletedAt !== undefined && (
+            <Notice tone="warn" title={`Deleted at revision ${deletedAt}`}>
+              {shown && <p>This was its last version.</p>}
+            </Notice>
+          )}
+          <Loaded load={deletedAt === undefined ? load : last}>
+            {(answer) =>
+              answer?.kv ? (
+                <Content kv={answer.kv} />
+              ) : (
+                <Empty icon="key" title="There is no such key">
+                  If it was deleted since the last compaction, its last version appears here once it is found.
+                </Empty>
+              )
+            }
           </Loaded>
+          {deletions.error !== undefined && <Failure error={deletions.error} retry={deletions.reload} />}
         </div>
       </Card>
-      {load.value?.kv !== undefined && (
+      {shown !== undefined && (
         <Card title="History">
-          <History kv={load.value.kv} place={place} actions={restoreButton} />
+          <History
+            kv={shown}
+            place={place}
+            actions={restoreButton}
+            deletions={deletions.revisions}
+            onSearch={searches ? undefined : () => setSearches(true)}
+          />
         </Card>
       )}
       {dialog?.kind === 'edit' && <Editor subject={dialog.kv} onSaved={load.reload} onClose={() => setDialog(null)} />}
-      {dialog?.kind === 'restore' && (
-        <Restore version={dialog.kv} onRestored={showNewest} onClose={() => setDialog(null)} />
+      {(dialog?.kind === 'restore' || dialog?.kind === 'undelete') && (
+        <Restore
+          version={dialog.kv}
+          isUndelete={dialog.kind === 'undelete'}
+          onRestored={showNewest}
+          onClose={() => setDialog(null)}
+        />
       )}
       {dialog?.kind === 'delete' && (
         <Confirm
@@ -108,7 +157,7 @@ export function KeyDetail({ name, place, access }: Props) {
           onClose={() => setDialog(null)}
         >
           <p class="mono">{escapeBytes(span.from)}</p>
-          <p>Its versions can be read at their revisions until the next compaction.</p>
+          <p>Its page can restore it until the next compaction.</p>
         </Confirm>
       )}
     </div>

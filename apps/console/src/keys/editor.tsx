@@ -5,6 +5,7 @@ import { client } from '../session/session.js';
 import { Confirm, type Run } from '../ui/dialog.js';
 import { Choice, Field } from '../ui/fields.js';
 import { Notice } from '../ui/states.js';
+import { keyAccess, whyNotPermitted } from './access.js';
 import { escapeBytes, hasEscapes, unescapeBytes } from './byte-escapes.js';
 import { Difference } from './difference.js';
 import { bytesOf, draftOf, validBytesOf } from './draft.js';
@@ -12,7 +13,7 @@ import { DraftFields } from './draft-fields.js';
 import { useEditRescue } from './interrupted-edit.js';
 import { jsonErrorOf, looksLikeJson } from './json-check.js';
 import { LeaseEffect } from './lease-effect.js';
-import { compareKeys } from './spans.js';
+import { compareKeys, spanOfKey } from './spans.js';
 
 const EMPTY = new Uint8Array(0);
 const NAME_NOTATIONS = [
@@ -32,6 +33,14 @@ interface Name {
   readonly notation: 'text' | 'escaped';
 }
 
+/** What a save under this name found in place of what it expected. */
+interface Conflict {
+  readonly name: Name;
+  readonly kv: KeyValue | undefined;
+  /** The button that overwrites has found it, so a double click would overwrite a change that nobody has seen. */
+  readonly needsReview: boolean;
+}
+
 export function Editor({ subject, onSaved, onClose }: Props) {
   const [first] = useState(typeof subject === 'string' ? undefined : subject);
   const [name, setName] = useState(() => nameOf(subject));
@@ -40,14 +49,14 @@ export function Editor({ subject, onSaved, onClose }: Props) {
   const edited = useMemo(() => validBytesOf(draft), [draft]);
   const unsaved = edited === undefined || compareKeys(edited, initial) !== 0;
   const close = useEditRescue(unsaved && 'text' in draft ? { name: name.text, text: draft.text } : undefined, onClose);
-  // What a save under this name found in place of what it expected.
-  const [refused, setRefused] = useState<{ readonly name: Name; readonly kv: KeyValue | undefined }>();
+  const [refused, setRefused] = useState<Conflict>();
   const conflict = refused?.name === name ? refused : undefined;
+  const key = name.notation === 'text' ? new TextEncoder().encode(name.text) : unescapeBytes(name.text);
+  const denial = key.length > 0 ? keyAccess.value && whyNotPermitted(keyAccess.value, spanOfKey(key)) : undefined;
 
   const saveOver =
-    (expected: KeyValue | undefined): Run =>
+    (expected: KeyValue | undefined, isOverride: boolean): Run =>
     async (options) => {
-      const key = name.notation === 'text' ? new TextEncoder().encode(name.text) : unescapeBytes(name.text);
       if (key.length === 0) throw new Error('The key is empty.');
       const [value, lease] = [bytesOf(draft), expected?.lease ?? 0n];
       const { succeeded, responses } = await client().txn(
@@ -63,7 +72,7 @@ export function Editor({ subject, onSaved, onClose }: Props) {
       // An earlier attempt may have taken effect although no answer came.
       const isStored = kv?.lease === lease && compareKeys(kv.value, value) === 0;
       if (succeeded || isStored) return onSaved?.(escapeBytes(key));
-      setRefused({ name, kv });
+      setRefused({ name, kv, needsReview: isOverride });
       throw new Error(`${describeConflict(expected, kv)} Nothing was saved.`);
     };
 
@@ -73,21 +82,24 @@ export function Editor({ subject, onSaved, onClose }: Props) {
   const breaksJson = mustBeJson && jsonError !== undefined;
   const overwrite = conflict && {
     action: describeOverwrite(first, conflict.kv) + (breaksJson ? ', with invalid JSON' : ''),
-    run: saveOver(conflict.kv),
+    run: saveOver(conflict.kv, true),
   };
+  const override = overwrite ?? (breaksJson ? { action: 'Store invalid JSON', run: saveOver(first, true) } : undefined);
   return (
     <Confirm
       wide
       title={first === undefined ? 'New key' : 'Edit the value'}
       action="Save"
-      forbidden={breaksJson ? 'The value is not valid JSON.' : undefined}
-      run={saveOver(first)}
-      override={overwrite ?? (breaksJson ? { action: 'Store invalid JSON', run: saveOver(first) } : undefined)}
+      forbidden={denial ?? (breaksJson ? 'The value is not valid JSON.' : undefined)}
+      run={saveOver(first, false)}
+      override={conflict?.needsReview ? undefined : override}
+      onReview={conflict?.needsReview ? () => setRefused({ ...conflict, needsReview: false }) : undefined}
       unsaved={unsaved}
       done="Saved."
       onClose={close}
     >
       {first === undefined ? <NameFields name={name} onChange={setName} /> : <p class="mono">{name.text}</p>}
+      {denial && <Notice tone="warn" title={denial} />}
       <DraftFields draft={draft} onChange={setDraft} />
       {jsonError !== undefined && (
         <Notice tone="warn" title="This is not valid JSON">

@@ -1,4 +1,4 @@
-/** The versions of a key back to its creation or the last compaction, each with what it changed. */
+/** The versions of a key back to the last compaction, each with what it changed. */
 import { ClientError, type KeyValue } from '@understudy/client';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
@@ -17,6 +17,7 @@ const STEP = 5;
 interface Versions {
   /** The newest first. */
   readonly list: readonly KeyValue[];
+  /** `created`: no deletion before the oldest one is known. */
   readonly end: 'more' | 'created' | 'compacted';
 }
 
@@ -26,9 +27,17 @@ interface Props {
   readonly actions: (version: KeyValue) => ComponentChildren;
 }
 
-export function History({ kv, place, actions }: Props) {
+interface HistoryProps extends Props {
+  /** The revisions at which the key is known to have been deleted, the oldest first. */
+  readonly deletions: readonly number[];
+  /** Begins the search for deletions; undefined once it has begun. */
+  readonly onSearch: (() => void) | undefined;
+}
+
+export function History({ kv, place, actions, deletions, onSearch }: HistoryProps) {
   const [wanted, want] = useState(STEP);
-  const load = useLoad((signal) => versionsUpTo(kv, wanted, signal), [kv.modRevision, wanted]);
+  const earlier = deletions.filter((revision) => revision < kv.modRevision);
+  const load = useLoad((signal) => versionsUpTo(kv, earlier, wanted, signal), [kv.modRevision, earlier.at(-1), wanted]);
   return (
     <Loaded load={load}>
       {({ list, end }) => (
@@ -53,6 +62,16 @@ export function History({ kv, place, actions }: Props) {
               </Button>
             </div>
           )}
+          {end === 'created' &&
+            (onSearch ? (
+              <div>
+                <Button small onClick={onSearch}>
+                  Look for deleted versions
+                </Button>
+              </div>
+            ) : (
+              <p class="muted">Versions that were deleted since the last compaction appear here as they are found.</p>
+            ))}
         </div>
       )}
     </Loaded>
@@ -90,13 +109,20 @@ function Version({ kv, before, place, actions, isOpen }: VersionProps) {
 }
 
 /** One more than wanted, to which the last one is compared. */
-async function versionsUpTo(newest: KeyValue, wanted: number, signal: AbortSignal): Promise<Versions> {
+async function versionsUpTo(
+  newest: KeyValue,
+  deletions: readonly number[],
+  wanted: number,
+  signal: AbortSignal,
+): Promise<Versions> {
   const list = [newest];
-  for (let last = newest; last.version > 1;) {
+  for (let last = newest; ;) {
+    const endedAt = last.version > 1 ? last.modRevision : deletions.findLast((revision) => revision < last.modRevision);
+    if (endedAt === undefined) break;
     if (list.length > wanted) return { list, end: 'more' };
     try {
       const { kv } = await client().get(last.key, {
-        revision: last.modRevision - 1,
+        revision: endedAt - 1,
         consistency: consistency.value,
         signal,
       });

@@ -6,13 +6,14 @@ import { Button } from '../ui/button.js';
 import { Choice } from '../ui/fields.js';
 import { Page } from '../ui/layout.js';
 import { Loading, Notice } from '../ui/states.js';
-import { keyAccess, needsQuorum } from './access.js';
+import { keyAccess, NEEDS_READ, needsQuorum } from './access.js';
 import { unescapeBytes } from './byte-escapes.js';
 import { KeyDetail } from './detail.js';
 import { Editor } from './editor.js';
 import { KeyList } from './list.js';
 import { LiveChanges } from './live.js';
 import { currentPlace, type Place } from './place.js';
+import { PrefixSearch } from './prefix-search.js';
 import { type KeyPermissions, spanOfPrefix, within } from './spans.js';
 import { useChanges } from './use-changes.js';
 import './keys.css';
@@ -26,7 +27,7 @@ export function KeysView() {
   const place = currentPlace();
   const access = keyAccess.value;
   const [creating, setCreating] = useState(false);
-  const forbidden = access?.write.length === 0 ? 'None of your roles may write a key.' : needsQuorum.value;
+  const forbidden = (access && whyNoNewKey(access)) ?? needsQuorum.value;
   const create = (
     <Button kind="primary" icon="plus" forbidden={forbidden} onClick={() => setCreating(true)}>
       New key
@@ -52,6 +53,11 @@ export function KeysView() {
   );
 }
 
+function whyNoNewKey({ read, write }: KeyPermissions): string | undefined {
+  if (write.length === 0) return 'None of your roles may write a key.';
+  return write.some((span) => within(read, span).length > 0) ? undefined : NEEDS_READ;
+}
+
 function PossiblyStale() {
   const isLateLogin = authRevision.value !== 0 && permissions.value === undefined;
   return (
@@ -67,27 +73,24 @@ function PossiblyStale() {
 }
 
 function Browser({ place, access }: { readonly place: Place; readonly access: KeyPermissions }) {
-  const changes = useChanges(
-    useMemo(() => within(access.read, spanOfPrefix(unescapeBytes(place.prefix ?? ''))), [access, place.prefix]),
+  const spans = useMemo(
+    () => within(access.read, spanOfPrefix(unescapeBytes(place.prefix ?? ''))),
+    [access, place.prefix],
   );
+  const changes = useChanges(spans);
   return (
     <div class="keys">
       {place.key !== undefined && (
         <KeyDetail key={`${place.at} ${place.key}`} name={place.key} place={place} access={access} />
       )}
       <KeyList place={place} access={access} changes={changes} />
-      <LiveChanges changes={changes} place={place} />
+      {spans.length > 0 && <LiveChanges changes={changes} place={place} />}
     </div>
   );
 }
 
 function Toolbar({ place: { prefix = '', flat, key } }: { readonly place: Place }) {
   const steps = prefix.match(/[^/]*\/|[^/]+$/g) ?? [];
-  const search = (event: SubmitEvent): void => {
-    event.preventDefault();
-    const typed = new FormData(event.currentTarget as HTMLFormElement).get('prefix');
-    go('keys', { prefix: String(typed) || undefined, flat });
-  };
   return (
     <div class="key-tools">
       <nav class="crumbs" aria-label="Folders">
@@ -98,18 +101,7 @@ function Toolbar({ place: { prefix = '', flat, key } }: { readonly place: Place 
           </a>
         ))}
       </nav>
-      <form class="key-search" onSubmit={search}>
-        <input
-          key={prefix}
-          name="prefix"
-          class="mono"
-          aria-label="Prefix"
-          placeholder="Prefix"
-          defaultValue={prefix}
-          spellcheck={false}
-        />
-        <Button type="submit" icon="search" label="List the keys with this prefix" />
-      </form>
+      <PrefixSearch of="keys" prefix={prefix} onSearch={(typed) => go('keys', { prefix: typed, flat })} />
       <Choice
         label="Layout"
         value={flat === undefined ? 'folders' : 'flat'}

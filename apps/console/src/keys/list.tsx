@@ -10,15 +10,13 @@ import { Empty, Loaded } from '../ui/states.js';
 import { Table } from '../ui/table.js';
 import { useLoad } from '../ui/use-load.js';
 import { consistency, needsQuorum } from './access.js';
-import { escapeBytes, unescapeBytes } from './byte-escapes.js';
+import { escapeBytes, shortName, unescapeBytes } from './byte-escapes.js';
 import { DeletePrefix } from './delete-prefix.js';
 import { listKeys, type Row } from './listing.js';
 import type { Place } from './place.js';
+import { PREFIX_HINT } from './prefix-search.js';
 import { covers, type KeyPermissions, spanOfPrefix } from './spans.js';
 import { type Changes, useReloadAfter } from './use-changes.js';
-
-/** A key may have a megabyte. */
-const MAX_NAME_BYTES = 300;
 
 interface Props {
   readonly place: Place;
@@ -81,12 +79,10 @@ function Rows({
 }) {
   const note = isPartial && 'Only the keys that your roles may read are listed.';
   if (rows.length === 0) {
+    if (place.start !== undefined) return <Empty icon="key" title="No more keys" />;
     return (
-      <Empty
-        icon="key"
-        title={place.prefix === undefined && place.start === undefined ? 'No keys yet' : 'No keys here'}
-      >
-        {note || 'Keys appear here as soon as they are written.'}
+      <Empty icon="key" title={place.prefix === undefined ? 'No keys yet' : 'No key has this prefix'}>
+        {place.prefix !== undefined && PREFIX_HINT} {note || 'Keys appear here as soon as they are written.'}
       </Empty>
     );
   }
@@ -98,10 +94,7 @@ function Rows({
     return (
       <a class="key-row" href={href('keys', target)} aria-current={kind === 'key' && escapeBytes(path) === place.key}>
         <Icon name={kind === 'folder' ? 'folder' : 'file'} />
-        <span class="mono">
-          {escapeBytes(own.subarray(0, MAX_NAME_BYTES))}
-          {own.length > MAX_NAME_BYTES && '…'}
-        </span>
+        <span class="mono">{shortName(own)}</span>
       </a>
     );
   };
@@ -127,7 +120,7 @@ function Rows({
   );
 }
 
-/** Ranges have no offsets, so the way back is the list of the pages that were seen. */
+/** Ranges have no offsets, so the way back is the list of the pages that were seen since the last reload. */
 function Pages({ next, place }: { readonly next: Uint8Array | null; readonly place: Place }) {
   const [earlier] = useState(() => new Map<string, string | undefined>());
   if (next === null && place.start === undefined) return null;
@@ -144,7 +137,7 @@ function Pages({ next, place }: { readonly next: Uint8Array | null; readonly pla
         forbidden={place.start === undefined ? 'This is the first page.' : undefined}
         onClick={() => show(earlier.get(place.start ?? ''))}
       >
-        Previous
+        {place.start === undefined || earlier.has(place.start) ? 'Previous' : 'First page'}
       </Button>
       <Button small forbidden={next === null ? 'This is the last page.' : undefined} onClick={forward}>
         Next

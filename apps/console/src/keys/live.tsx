@@ -18,10 +18,7 @@ export function LiveChanges({ changes, place }: { readonly changes: Changes; rea
             {latest.map(({ type, key, revision }, row) => (
               <li key={row}>
                 <Badge tone={type === 'put' ? 'accent' : 'bad'}>{type}</Badge>
-                <a
-                  class="mono"
-                  href={href('keys', { ...place, key, at: type === 'put' ? undefined : `${revision - 1}` })}
-                >
+                <a class="mono" href={href('keys', { ...place, key, at: undefined })}>
                   {key}
                 </a>
                 <span class="muted">{revision}</span>

@@ -8,11 +8,13 @@ import { LeaseEffect } from './lease-effect.js';
 
 interface Props {
   readonly version: KeyValue;
+  /** The user saw the key as deleted, so it is not overwritten if it exists again. */
+  readonly isUndelete: boolean;
   readonly onRestored: () => void;
   readonly onClose: () => void;
 }
 
-export function Restore({ version, onRestored, onClose }: Props) {
+export function Restore({ version, isUndelete, onRestored, onClose }: Props) {
   const { key, value, modRevision } = version;
   return (
     <BoundConfirm
@@ -21,6 +23,7 @@ export function Restore({ version, onRestored, onClose }: Props) {
       action="Restore the value"
       done="Restored."
       read={(options) => client().get(key, options)}
+      forbidden={({ kv }) => (isUndelete && kv ? 'The key exists again, so it is left as it is.' : undefined)}
       effect={({ kv }) => (
         <>
           {kv === undefined ? (

@@ -31,7 +31,8 @@ export function useChanges(spans: readonly Span[]): Changes {
   useEffect(() => {
     const ended = new AbortController();
     let latest: Change[] = [];
-    let [events, bytes] = [0, 0];
+    // Without a span no watch begins, but what was read with earlier permissions is outdated too.
+    let [events, bytes] = [spans.length === 0 ? 1 : 0, 0];
     const stop = (stopped: string): void => {
       if (ended.signal.aborted) return;
       ended.abort();

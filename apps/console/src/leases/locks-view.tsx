@@ -3,6 +3,7 @@ import type { KeyValue } from '@understudy/client';
 import { useState } from 'preact/hooks';
 import { escapeBytes } from '../keys/byte-escapes.js';
 import { leaseName } from '../keys/lease-name.js';
+import { PREFIX_HINT, PrefixSearch } from '../keys/prefix-search.js';
 import { go, href, route } from '../session/route.js';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
@@ -22,24 +23,9 @@ export function LocksView() {
   const prefix = route.value.params.get('prefix') ?? '';
   const load = useLoad((signal) => findLocks(client(), prefix, signal), [prefix], REFRESH_MS);
   const [revoking, setRevoking] = useState<KeyValue | null>(null);
-  const search = (event: SubmitEvent): void => {
-    event.preventDefault();
-    go('locks', { prefix: String(new FormData(event.currentTarget as HTMLFormElement).get('prefix')) || undefined });
-  };
   return (
     <Page title="Locks" lead="Locks and elections, each with its holder and its waiters in order.">
-      <form class="key-search" onSubmit={search}>
-        <input
-          key={prefix}
-          name="prefix"
-          class="mono"
-          aria-label="Prefix of the name"
-          placeholder="Prefix"
-          defaultValue={prefix}
-          spellcheck={false}
-        />
-        <Button type="submit" icon="search" label="List the locks with this prefix" />
-      </form>
+      <PrefixSearch of="locks" prefix={prefix} onSearch={(typed) => go('locks', { prefix: typed })} />
       <Loaded load={load}>
         {({ locks, isPartial }) => (
           <>
@@ -53,9 +39,15 @@ export function LocksView() {
             ))}
             {locks.length === 0 && !isPartial && (
               <Card>
-                <Empty icon="lock" title="No lock is held">
-                  Try one with <code>ctl lock my-job</code>.
-                </Empty>
+                {prefix === '' ? (
+                  <Empty icon="lock" title="No lock is held">
+                    Try one with <code>ctl lock my-job</code>.
+                  </Empty>
+                ) : (
+                  <Empty icon="search" title="No lock has this prefix">
+                    {PREFIX_HINT}
+                  </Empty>
+                )}
               </Card>
             )}
           </>

@@ -25,28 +25,31 @@ const LOGIN_MS = 15_000;
 
 export const phase = signal<Phase>({ kind: 'connecting' });
 
-const latest = signal<ClusterPicture | undefined>(undefined);
+/** It outlasts the session. */
+export const lastPicture = signal<ClusterPicture | undefined>(undefined);
 
 /** For views, which are shown only in an open session. A component that calls it is rendered again with each picture. */
 export function picture(): ClusterPicture {
-  if (latest.value === undefined) throw new Error('the session is not open');
-  return latest.value;
+  if (lastPicture.value === undefined) throw new Error('the session is not open');
+  return lastPicture.value;
 }
 
 /** Undefined until the first picture. It never changes afterwards. */
 export const clusterId = signal<number | undefined>(undefined);
 
 /** False if the member that answers has no leader, so that only its local copy can be read. */
-export const hasQuorum = computed(() => latest.value?.state.confirmed === true);
+export const hasQuorum = computed(() => lastPicture.value?.state.confirmed === true);
 
 /** False also if no machine answers the page: what it shows may be outdated, and nothing can be changed. */
-export const isLive = computed(() => hasQuorum.value && latest.value?.lost === undefined);
+export const isLive = computed(() => hasQuorum.value && lastPicture.value?.lost === undefined);
 
 /** Changes with every user and role; 0 if authentication is disabled. */
-export const authRevision = computed(() => latest.value?.state.authRevision ?? 0);
+export const authRevision = computed(() => lastPicture.value?.state.authRevision ?? 0);
 
 /** Null if authentication is disabled. */
 export const user = signal<User | null>(null);
+
+export const userName = computed(() => user.value?.name);
 
 /** The user's permissions, as last confirmed by a quorum. */
 export const permissions = signal<readonly Permission[] | undefined>(undefined);
@@ -79,14 +82,10 @@ export function connect(auth?: Credentials): Promise<void> {
   return settled;
 }
 
-export function logOut(): void {
+/** Closes all views, and begins another session. Without credentials that is a logout. */
+export function reconnect(auth?: Credentials): void {
   leave({ kind: 'connecting' });
-  void connect();
-}
-
-/** Asks again who the user is, and which roles it has. */
-export async function refreshSession(): Promise<void> {
-  await identify(client());
+  void connect(auth);
 }
 
 async function follow(own: Client, auth: Credentials | undefined, onOpen: () => void): Promise<void> {
@@ -105,14 +104,14 @@ async function follow(own: Client, auth: Credentials | undefined, onOpen: () => 
       clearTimeout(lostTimer);
       if (next.lost !== undefined) {
         wasLost = true;
-        lostTimer = setTimeout(() => (latest.value = next), FAILOVER_MS);
+        lostTimer = setTimeout(() => (lastPicture.value = next), FAILOVER_MS);
         continue;
       }
       const { authRevision, confirmed } = next.state;
       batch(() => {
-        latest.value = next;
+        lastPicture.value = next;
         if (authRevision === 0) user.value = null;
-        else user.value ??= { name: auth?.user ?? '', roles: [] };
+        else if (user.value === null || phase.value.kind !== 'open') user.value = { name: auth?.user ?? '', roles: [] };
         if (phase.value.kind !== 'open') phase.value = { kind: 'open' };
       });
       onOpen();
@@ -135,7 +134,8 @@ async function follow(own: Client, auth: Credentials | undefined, onOpen: () => 
 function fail(own: Client, auth: Credentials | undefined, error: unknown): void {
   if (own !== current || phase.value.kind === 'cluster-changed') return;
   if (error instanceof ClientError && error.clusterChange !== undefined) {
-    leave({ kind: 'cluster-changed', change: error.clusterChange });
+    // No other session follows, so the user stays known, and gets its interrupted edit back.
+    phase.value = { kind: 'cluster-changed', change: error.clusterChange };
     void own.close();
   } else if (wantsLogin(error)) leave({ kind: 'login', error: auth && error });
   else {

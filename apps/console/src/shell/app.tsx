@@ -4,7 +4,7 @@ import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from 'preact/hoo
 import { healthOf } from '../cluster/health.js';
 import { discardInterruptedEdits, InterruptedEdits } from '../keys/interrupted-edit.js';
 import { href, route } from '../session/route.js';
-import { logOut, phase, picture, user } from '../session/session.js';
+import { phase, picture, reconnect, user } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { hexId } from '../ui/format.js';
 import { Icon } from '../ui/icon.js';
@@ -13,9 +13,10 @@ import { Empty, Failure } from '../ui/states.js';
 import { Toasts } from '../ui/toasts.js';
 import { Brand } from './brand.js';
 import { Gate } from './gate.js';
+import { HealthWarning } from './health-warning.js';
+import { Reopen } from './reopen.js';
 import { ThemeButton } from './theme.js';
 import { VIEWS, type ViewEntry } from './views.js';
-import { Warnings } from './warnings.js';
 
 export function App() {
   return phase.value.kind === 'open' ? <Shell /> : <Gate />;
@@ -57,7 +58,8 @@ function Shell() {
         </div>
       </header>
       <main ref={main} class="stack" tabIndex={-1}>
-        <Warnings isAtCluster={entry === VIEWS[0]} />
+        {entry !== VIEWS[0] && <HealthWarning />}
+        <Reopen />
         <InterruptedEdits />
         {entry === undefined ? <NotFound /> : <Guarded key={entry.id} {...entry} />}
       </main>
@@ -68,7 +70,7 @@ function Shell() {
 
 function endSession(): void {
   discardInterruptedEdits();
-  logOut();
+  reconnect();
 }
 
 /** A view that throws leaves the others usable. */

@@ -12,12 +12,14 @@ import { Card } from '../ui/layout.js';
 import { Failure, Loading, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
 import { Brand } from './brand.js';
+import { Reopen } from './reopen.js';
 
 export function Gate() {
   const now = phase.value;
   return (
     <main class="gate stack">
       <Brand />
+      {now.kind !== 'cluster-changed' && <Reopen />}
       {now.kind === 'connecting' && (
         <Step title="Connecting">
           <Loading text={HOME} />

@@ -161,8 +161,10 @@ export function Confirm({
   );
 }
 
+/** Only at the end of the dialog do its sticky buttons cover nothing, however many rows they take. */
 function reveal(element: HTMLElement | null): void {
-  element?.scrollIntoView({ block: 'nearest' });
+  const dialog = element?.closest('dialog');
+  dialog?.scrollTo(0, dialog.scrollHeight);
 }
 
 /** Runs one action at a time. `reset` aborts it, and clears its failure. */

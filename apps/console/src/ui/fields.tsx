@@ -20,6 +20,30 @@ export function Field({ label, hint, children }: FieldProps) {
   );
 }
 
+interface TextFieldProps {
+  readonly label: string;
+  readonly hint?: string;
+  /** The hint must say what it refuses. */
+  readonly pattern?: string;
+  readonly secret?: boolean;
+  readonly optional?: boolean;
+  readonly onInput: (text: string) => void;
+}
+
+export function TextField({ label, hint, pattern, secret, optional, onInput }: TextFieldProps) {
+  return (
+    <Field label={label} hint={hint}>
+      <input
+        {...(secret ? { type: 'password', autocomplete: 'new-password' } : { autocomplete: 'off' })}
+        required={!optional}
+        pattern={pattern}
+        spellcheck={false}
+        onInput={({ currentTarget }) => onInput(currentTarget.value)}
+      />
+    </Field>
+  );
+}
+
 interface ChoiceProps<Value> {
   readonly label: string;
   readonly value: Value;

@@ -22,7 +22,6 @@ const PATHS = {
   check: 'M5 13l5 5L20 7',
   warning: 'M12 3l10 18H2zM12 10v5M12 18h.1',
   info: `${circle(12, 12, 9)}M12 11v5M12 8h.1`,
-  chevron: 'M9 6l6 6-6 6',
   refresh: 'M20 12a8 8 0 1 1-3-6.2L20 8M20 3v5h-5',
   theme: `${circle(12, 12, 9)}M12 3v18M14 4v16M16 5v14M18 6v12`,
   leave: 'M10 4H4v16h6M10 12h11M17 8l4 4-4 4',

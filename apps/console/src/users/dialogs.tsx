@@ -3,10 +3,10 @@ import type { Access } from '@understudy/client';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { unescapeBytes } from '../keys/byte-escapes.js';
-import { client } from '../session/session.js';
+import { client, reconnect, userName } from '../session/session.js';
 import { BoundConfirm, OutdatedError } from '../ui/bound-confirm.js';
 import type { Run, RunOptions } from '../ui/dialog.js';
-import { Choice, Field } from '../ui/fields.js';
+import { Choice, Field, TextField } from '../ui/fields.js';
 import { Notice } from '../ui/states.js';
 import { describeAccess, describeKeys, replacedBy } from './permissions.js';
 
@@ -42,62 +42,59 @@ async function requireRevision(displayed: number, options: RunOptions): Promise<
   throw new OutdatedError('Users or roles have changed since this dialog opened. Nothing was done.');
 }
 
-interface TextProps {
-  readonly label: string;
-  readonly hint?: string;
-  readonly secret?: boolean;
-  readonly optional?: boolean;
-  readonly onInput: (text: string) => void;
+function NameField({ onInput }: { readonly onInput: (name: string) => void }) {
+  return <TextField label="Name" hint="Without spaces at its ends." pattern="\S(.*\S)?" onInput={onInput} />;
 }
 
-function Text({ label, hint, secret, optional, onInput }: TextProps) {
-  return (
-    <Field label={label} hint={hint}>
-      <input
-        {...(secret ? { type: 'password', autocomplete: 'new-password' } : { autocomplete: 'off' })}
-        required={!optional}
-        spellcheck={false}
-        onInput={({ currentTarget }) => onInput(currentTarget.value)}
-      />
-    </Field>
+/** Two fields for one password. `typed` throws if they differ. */
+function useNewPassword(first: { readonly optional?: boolean; readonly hint?: string } = {}) {
+  const [password, setPassword] = useState('');
+  const [again, setAgain] = useState('');
+  const fields = (
+    <>
+      <TextField secret label="Password" {...first} onInput={setPassword} />
+      <TextField secret optional label="Type it again" onInput={setAgain} />
+    </>
   );
+  const typed = (): string => {
+    if (password !== again) throw new Error('The two passwords differ. Nothing was done.');
+    return password;
+  };
+  return { fields, typed };
 }
 
 export function AddUser(props: DialogProps) {
   const [name, setName] = useState('');
-  const [password, setPassword] = useState('');
+  const password = useNewPassword({
+    optional: true,
+    hint: 'Without one, the user needs a client certificate, and can never get a password.',
+  });
   return (
     <Change
       {...props}
       title="New user"
       action="Add the user"
-      run={(options) => client().auth.userAdd(name, { password: password || undefined, ...options })}
+      run={(options) => client().auth.userAdd(name, { password: password.typed() || undefined, ...options })}
     >
-      <Text label="Name" onInput={setName} />
-      <Text
-        secret
-        optional
-        label="Password"
-        hint="Without one, the user needs a client certificate."
-        onInput={setPassword}
-      />
+      <NameField onInput={setName} />
+      {password.fields}
     </Change>
   );
 }
 
 export function ChangePassword({ user, ...props }: DialogProps & { readonly user: string }) {
-  const [password, setPassword] = useState('');
+  const { fields, typed } = useNewPassword();
+  const run: Run = async (options) => {
+    const [password, isOwn] = [typed(), user === userName.value];
+    await client().auth.userChangePassword(user, password, options);
+    if (isOwn) reconnect({ user, password });
+  };
   return (
-    <Change
-      {...props}
-      title="New password"
-      action="Change the password"
-      run={(options) => client().auth.userChangePassword(user, password, options)}
-    >
+    <Change {...props} title="New password" action="Change the password" run={run}>
       <p>
         Every client of <span class="mono">{user}</span> must log in again, with the new password.
       </p>
-      <Text secret label="Password" onInput={setPassword} />
+      {fields}
     </Change>
   );
 }
@@ -107,7 +104,7 @@ export function GrantRole({
   roles,
   ...props
 }: DialogProps & { readonly user: string; readonly roles: readonly string[] }) {
-  const [role, setRole] = useState(roles[0] ?? '');
+  const [role, setRole] = useState('');
   return (
     <Change
       {...props}
@@ -120,7 +117,8 @@ export function GrantRole({
         {role === 'root' ? 'every permission, also on members and users' : 'all permissions of the role'}.
       </p>
       <Field label="Role">
-        <select value={role} onChange={({ currentTarget }) => setRole(currentTarget.value)}>
+        <select required value={role} onChange={({ currentTarget }) => setRole(currentTarget.value)}>
+          <option value="">Choose a role</option>
           {roles.map((name) => (
             <option key={name} value={name}>
               {name}
@@ -136,7 +134,7 @@ export function AddRole(props: DialogProps) {
   const [name, setName] = useState('');
   return (
     <Change {...props} title="New role" action="Add the role" run={(options) => client().auth.roleAdd(name, options)}>
-      <Text label="Name" onInput={setName} />
+      <NameField onInput={setName} />
     </Change>
   );
 }
@@ -204,7 +202,7 @@ export function GrantPermission({ role, onDone, onClose }: DialogProps & { reado
         />
       </div>
       {reach !== 'all' && (
-        <Text
+        <TextField
           label={reach === 'key' ? 'Key' : 'Prefix'}
           hint="Write \xNN for a byte that is not text."
           onInput={setText}

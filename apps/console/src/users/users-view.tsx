@@ -1,7 +1,7 @@
 /** Users and roles, and whether a log-in is needed. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { authRevision, client, needsRoot, refreshSession, user as sessionUser } from '../session/session.js';
+import { authRevision, client, needsRoot } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import type { Run } from '../ui/dialog.js';
 import { Badge, Card, Page } from '../ui/layout.js';
@@ -59,9 +59,7 @@ function asking(action: string, effect: string, run: Run): Dialog {
 function TurnOn({ accounts: { users }, open }: Props) {
   const hasRoot = users.some(({ name, roles }) => name === 'root' && roles.includes('root'));
   const effect = 'Every client without a log-in or a certificate is refused from then on, and so is this page.';
-  const dialog = asking('Enable authentication', effect, (options) =>
-    client().auth.enable(options).then(refreshSession),
-  );
+  const dialog = asking('Enable authentication', effect, (options) => client().auth.enable(options));
   return (
     <Notice tone="warn" title="Authentication is off">
       <p>Whoever reaches the cluster may do everything.</p>
@@ -78,9 +76,7 @@ function TurnOn({ accounts: { users }, open }: Props) {
 
 function TurnOff({ open }: Pick<Props, 'open'>) {
   const effect = 'Whoever reaches the cluster may then read and change everything. Users and roles are kept.';
-  const dialog = asking('Disable authentication', effect, (options) =>
-    client().auth.disable(options).then(refreshSession),
-  );
+  const dialog = asking('Disable authentication', effect, (options) => client().auth.disable(options));
   return (
     <Button forbidden={needsRoot.value} onClick={() => open(dialog)}>
       Disable authentication
@@ -92,12 +88,27 @@ interface ActionProps extends Pick<Props, 'open'> {
   readonly icon: 'plus' | 'close' | 'trash' | 'key';
   readonly label: string;
   readonly dialog: Dialog;
+  readonly forbidden?: string | undefined;
 }
 
-function Action({ icon, label, dialog, open }: ActionProps) {
+function Action({ icon, label, dialog, forbidden, open }: ActionProps) {
   return (
-    <Button small kind="quiet" icon={icon} label={label} forbidden={needsRoot.value} onClick={() => open(dialog)} />
+    <Button
+      small
+      kind="quiet"
+      icon={icon}
+      label={label}
+      forbidden={needsRoot.value ?? forbidden}
+      onClick={() => open(dialog)}
+    />
   );
+}
+
+/** The cluster refuses to delete the user root or the role root, or to part them. */
+function whyRootStays({ isEnabled }: Accounts, ...names: string[]): string | undefined {
+  return isEnabled && names.every((name) => name === 'root')
+    ? 'Authentication needs the user root with the role root.'
+    : undefined;
 }
 
 function Account({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
@@ -112,10 +123,6 @@ function Account({ name, children }: { readonly name: string; readonly children:
 function Users({ accounts, open }: Props) {
   const { auth } = client();
   const grantable = [...new Set([...accounts.roles.map(({ name }) => name), 'root'])];
-  // A change of the own account changes what this page may do.
-  const after = (name: string) => async () => {
-    if (name === sessionUser.value?.name) await refreshSession();
-  };
   const roles = ({ name, roles }: User) => (
     <div class="grants">
       {roles.map((role) => (
@@ -125,8 +132,9 @@ function Users({ accounts, open }: Props) {
             open={open}
             icon="close"
             label={`Revoke the role ${role} from ${name}`}
+            forbidden={whyRootStays(accounts, name, role)}
             dialog={asking('Revoke the role', `${name} loses the permissions of ${role}.`, (options) =>
-              auth.userRevokeRole(name, role, options).then(after(name)),
+              auth.userRevokeRole(name, role, options),
             )}
           />
         </span>
@@ -145,14 +153,15 @@ function Users({ accounts, open }: Props) {
         open={open}
         icon="key"
         label={`Change the password of ${name}`}
-        dialog={(props) => <ChangePassword {...props} user={name} onDone={after(name)} />}
+        dialog={(props) => <ChangePassword {...props} user={name} />}
       />
       <Action
         open={open}
         icon="trash"
         label={`Delete the user ${name}`}
+        forbidden={whyRootStays(accounts, name)}
         dialog={asking('Delete the user', `Every client of ${name} is refused from then on.`, (options) =>
-          auth.userDelete(name, options).then(after(name)),
+          auth.userDelete(name, options),
         )}
       />
     </div>
@@ -215,6 +224,7 @@ function Roles({ accounts, open }: Props) {
       open={open}
       icon="trash"
       label={`Delete the role ${name}`}
+      forbidden={whyRootStays(accounts, name)}
       dialog={asking('Delete the role', `Every user with ${name} loses its permissions.`, (options) =>
         auth.roleDelete(name, options),
       )}

@@ -106,6 +106,7 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     await client.lease.revoke(id);
     await button('Store invalid JSON').click();
     await see('The key would never expire');
+    await button('Review again').click();
     expect(await stored('service')).toBeUndefined();
     await confirm('Create it without a lease, with invalid JSON');
     expect(await stored('service')).toBe('{"a":');
@@ -121,7 +122,40 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     expect(await button('Save').isDisabled()).toBe(true);
     await client.put('large', '{}');
     await button('Store invalid JSON').click();
+    await button('Review again').click();
     await confirm('Overwrite their change, with invalid JSON');
+  });
+
+  it('overwrites no change that it has not shown, and keeps the refusal in view on a phone', async () => {
+    await client.put('contested', 'old');
+    await open('keys?key=contested');
+    await page.setViewportSize({ width: 360, height: 640 });
+    await button('Edit').click();
+    await valueField().fill('mine');
+    await client.put('contested', 'seen');
+    await button('Save').click();
+    await see('Nothing was saved');
+    const [refusal, foot] = [
+      await page.getByRole('alert').boundingBox(),
+      await page.locator('.dialog-foot').boundingBox(),
+    ];
+    expect(refusal && refusal.y + refusal.height).toBeLessThanOrEqual(foot?.y ?? 0);
+    await client.put('contested', 'unseen');
+    await button('Overwrite their change').click();
+    await page.locator('dialog ins', { hasText: 'unseen' }).waitFor();
+    expect(await button('Overwrite their change').count()).toBe(0);
+    await button('Review again').click();
+    await confirm('Overwrite their change');
+    expect(await stored('contested')).toBe('mine');
+  });
+
+  it('names the folders that a prefix reaches', async () => {
+    for (const key of ['svc/app/a', 'svc/app/b', 'svc/app2/a']) await client.put(key, 'x');
+    await open('keys?prefix=svc/app');
+    await button('Delete all').click();
+    await button('Delete 3 keys').waitFor();
+    expect(await page.locator('dialog li').allTextContents()).toEqual(['svc/app/ (2 keys)', 'svc/app2/ (1 key)']);
+    await inspect(page, 'delete-prefix');
   });
 
   it('sees no conflict in a save that has already taken effect', async () => {

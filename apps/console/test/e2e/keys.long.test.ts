@@ -73,8 +73,41 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await button('Cancel').click();
     await button('Delete').click();
     await confirm('Delete the key');
-    await page.getByText('There is no such key').waitFor();
+    await page.getByText('Deleted at revision').waitFor();
     await client.lease.revoke(id);
+  });
+
+  it('shows the last version of a deleted key, and restores it unless it exists again', async () => {
+    const { header } = await client.put('gone', 'compacted');
+    await client.put('gone', 'first');
+    await client.compact(header.revision + 1);
+    await client.delete('gone');
+    await client.put('gone', 'last');
+    await client.delete('gone');
+    await open('keys?key=gone');
+    const card = page.getByRole('region', { name: 'Key', exact: true });
+    await card.locator('pre', { hasText: 'last' }).waitFor();
+    await page.locator('.versions del', { hasText: 'first' }).waitFor();
+    await page.getByText('removed by a compaction').waitFor();
+    await inspect(page, 'keys-deleted');
+
+    await button('Restore').click();
+    await page.getByText('This creates it again.').waitFor();
+    await client.put('gone', 'theirs');
+    await button('Restore the value').click();
+    await button('Review again').click();
+    await page.getByText('The key exists again').waitFor();
+    expect(await button('Restore the value').isDisabled()).toBe(true);
+    await button('Cancel').click();
+    expect((await stored('gone'))?.text()).toBe('theirs');
+
+    await client.delete('gone');
+    await button('Restore').click();
+    await confirm('Restore the value');
+    expect((await stored('gone'))?.text()).toBe('theirs');
+    await page.reload();
+    await button('Look for deleted versions').click();
+    await page.locator('.versions > li').nth(3).waitFor();
   });
 
   it('keeps bytes that are not text through an edit', async () => {
@@ -118,7 +151,7 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
 
   it('pages through many keys, and stops following when they change too fast', async () => {
     await open('keys?prefix=many/');
-    await page.getByText('No keys here').waitFor();
+    await page.getByText('No key has this prefix').waitFor();
     const nameOf = (at: number): string => `many/${at % 10}/${String(at).padStart(7, '0')}`;
     for (let start = 0; start < MANY; start += 1000) {
       const batchOf = (first: number) => Array.from({ length: 100 }, (_, at) => op.put(nameOf(first + at), 'x'));
@@ -139,6 +172,9 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await link(nameOf(1000)).waitFor();
     await button('Previous').click();
     await link(nameOf(500)).waitFor();
+    await page.reload();
+    await button('First page').click();
+    await link(nameOf(0)).waitFor();
   });
 
   it('shows leases, and locks with their waiters; a release lets the next one in', async () => {
@@ -156,17 +192,34 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await confirm('Revoke the lease');
     await (await waiter).release();
     await page.getByText('No lock is held').waitFor();
+    await page.getByRole('textbox', { name: 'Prefix' }).fill('obs');
+    await page.keyboard.press('Enter');
+    await page.getByText('only the beginning').waitFor();
   });
 
   it('sets up users, who then see and may do what their roles allow', async () => {
     await open('users');
     for (const name of ['root', MARKUP]) {
       await button('New user').click();
+      await page.getByLabel('Name').fill(`${name} `);
+      await page.locator('input:invalid').waitFor();
       await page.getByLabel('Name').fill(name);
       await page.getByRole('dialog').getByLabel('Password').fill('secret');
+      await page.getByLabel('Type it again').fill('secert');
+      await button('Add the user').click();
+      await page.getByText('The two passwords differ').waitFor();
+      await page.getByLabel('Type it again').fill('secret');
       await confirm('Add the user');
     }
+    await client.auth.userAdd('certified');
+    await button('Change the password of certified').click();
+    for (const field of await page.locator('[type=password]').all()) await field.fill('secret');
+    await button('Change the password').click();
+    await page.getByRole('alert').getByText('without a password').waitFor();
+    await button('Cancel').click();
     await button('Grant root a role').click();
+    expect(await page.getByRole('combobox').inputValue()).toBe('');
+    await page.getByRole('combobox').selectOption('root');
     await confirm('Grant the role');
     await button('New role').click();
     await page.getByLabel('Name').fill('reader');
@@ -175,6 +228,7 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await page.getByRole('textbox', { name: 'Prefix' }).fill('config/');
     await confirm('Grant the permission');
     await button(`Grant ${MARKUP} a role`).click();
+    await page.getByRole('combobox').selectOption('reader');
     await confirm('Grant the role');
     await button(`Revoke the role reader from ${MARKUP}`).waitFor();
     await inspect(page, 'users');
@@ -193,5 +247,36 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await button('Edit').click({ force: true });
     await page.getByText('None of your roles may write this key.').filter({ visible: true }).first().waitFor();
     expect(await page.getByRole('dialog').count()).toBe(0);
+  });
+
+  it('follows the roles of its user, and says before an edit that it must read too', async () => {
+    await using root = new Client({ endpoints: cluster.endpoints, auth: { user: 'root', password: 'secret' } });
+    await open('keys?prefix=config/shop/&key=config/shop/flags');
+    await logIn(page, MARKUP, 'secret');
+    await page.locator('pre.json').waitFor();
+    await root.auth.userRevokeRole(MARKUP, 'reader');
+    await page.getByText('Only the keys that your roles may read').waitFor();
+    await page.getByRole('alert').getByText('allows this').waitFor();
+    await link('flags').waitFor({ state: 'detached' });
+    expect(await page.getByText('watching').count()).toBe(0);
+    await root.auth.userGrantRole(MARKUP, 'reader');
+    await page.locator('pre.json').waitFor();
+    await link('flags').waitFor();
+
+    await root.auth.roleGrantPermission('reader', 'write', { prefix: 'inbox/' });
+    await page.getByTitle('permission to read too').waitFor();
+    await root.auth.roleGrantPermission('reader', 'readwrite', { prefix: 'config/' });
+    await button('New key').click();
+    await page.getByRole('dialog').getByLabel('Key').fill('inbox/letter');
+    await page.getByRole('dialog').getByText('permission to read too').waitFor();
+    expect(await button('Save').isDisabled()).toBe(true);
+  });
+
+  it('offers no change that would take root away', async () => {
+    await open('users');
+    await logIn(page, 'root', 'secret');
+    await button('Delete the role reader').click({ trial: true });
+    for (const name of ['Delete the user root', 'Revoke the role root from root'])
+      expect(await button(name).isDisabled()).toBe(true);
   });
 });

@@ -1,9 +1,9 @@
 // The ways to the page, and those that are closed.
 import { Authority, freePorts, lacks, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { Browser, inspect } from './browser.js';
+import { Browser, inspect, logIn } from './browser.js';
 import { PREFIX, startProxy } from './reverse-proxy.js';
-import { clientOf, condition, onRung, QUICK_POLICY, startStandby, startZoned } from './zoned-cluster.js';
+import { clientOf, condition, headline, onRung, QUICK_POLICY, startStandby, startZoned } from './zoned-cluster.js';
 
 describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 }, () => {
   let cluster: TestCluster;
@@ -109,6 +109,37 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
     await page.getByRole('link', { name: /^Open it at/ }).click();
     await condition(page, 'failure stops writes').waitFor();
     expect(cluster.endpoints.slice(0, 2)).toContain(new URL(page.url()).origin);
+  });
+
+  it('loads itself again if its own address is the one to open, and offers one after a logout too', async () => {
+    const growing = await TestCluster.start({ voters: 1, flags: ['--bcrypt-cost=4'] });
+    onTestFinished(() => growing.stop());
+    const page = await open(`${growing.endpoints[0]}/console#/cluster`);
+    await onRung(page, 'leader').waitFor();
+    for (const name of ['n2', 'n3']) await startStandby(growing, name);
+    await using client = clientOf(growing, 'secret');
+    await client.ladder.setPolicy({ activeSize: '3', stabilizationTime: '1s' });
+    await condition(page, 'survives 1 failure').waitFor();
+    await Promise.all([
+      page.waitForEvent('load'),
+      page.getByRole('link', { name: `Open it at ${growing.endpoints[0]}` }).click(),
+    ]);
+
+    await client.auth.userAdd('root', { password: 'secret' });
+    await client.auth.userGrantRole('root', 'root');
+    await client.auth.enable();
+    await logIn(page, 'root', 'secret');
+    const { members } = await client.ladder.status();
+    await growing.member('n1').process.stop();
+    await page.getByText(/^Live from n[23]/).waitFor();
+    await waitUntil('the removal', () =>
+      client.cluster.memberRemove(members.find(({ name }) => name === 'n1')?.id ?? 0),
+    );
+    await page.getByText('The machines have changed').waitFor();
+    await page.getByRole('button', { name: 'Log out' }).click();
+    await headline(page, 'No member answers').waitFor();
+    await page.getByRole('link', { name: /^Open it at/ }).click();
+    await logIn(page, 'root', 'secret');
   });
 
   it('is closed by --console=false', async () => {

@@ -1,39 +1,34 @@
-// What every view must say: that the cluster is in trouble, or that the page may soon lose it.
+// Offers to open the page again if it may soon lose the cluster, or has lost it.
 import type { ClusterState } from '@understudy/client';
-import { healthOf } from '../cluster/health.js';
-import { Prose } from '../cluster/prose.js';
 import { ENDPOINTS, IS_DIRECT, isHome } from '../session/endpoints.js';
-import { href } from '../session/route.js';
-import { picture } from '../session/session.js';
+import { lastPicture } from '../session/session.js';
 import { Notice } from '../ui/states.js';
 
-export function Warnings({ isAtCluster }: { readonly isAtCluster: boolean }) {
-  const { level, tone, sentence } = healthOf(picture());
-  const successor = IS_DIRECT ? placeToReopen(picture().state) : undefined;
+export function Reopen() {
+  const origin = IS_DIRECT && lastPicture.value && placeToReopen(lastPicture.value.state);
+  if (!origin) return null;
   return (
-    <>
-      {!isAtCluster && level !== 'Healthy' && (
-        <Notice tone={tone} title={level}>
-          <p>
-            <Prose text={sentence} /> <a href={href('cluster')}>See what to do</a>
-          </p>
-        </Notice>
-      )}
-      {successor !== undefined && (
-        <Notice tone="warn" title="The machines have changed since this page was loaded.">
-          <p>
-            It may not survive the next failure.{' '}
-            <a href={`${successor}/console${location.hash}`}>Open it at {successor}</a>
-          </p>
-        </Notice>
-      )}
-    </>
+    <Notice tone="warn" title="The machines have changed since this page was loaded.">
+      <p>
+        It cannot connect to all of them.{' '}
+        <a href={`${origin}/console${location.hash}`} onClick={origin === location.origin ? reload : undefined}>
+          Open it at {origin}
+        </a>
+      </p>
+    </Notice>
   );
+}
+
+/** A link to the page's own address would load nothing. */
+function reload(event: Event): void {
+  event.preventDefault();
+  location.reload();
 }
 
 /**
  * The page can connect only to machines that its content policy names, and they accept it only while the machine that
- * served it belongs to the cluster. If that leaves fewer than a quorum, this is the origin of a voter that answers.
+ * served it belongs to the cluster. If that leaves fewer than a quorum, this is the origin of a voter that answers:
+ * the page's own, if possible.
  */
 function placeToReopen({ status, standbys, confirmed }: ClusterState): string | undefined {
   if (status === undefined || !confirmed) return undefined;
@@ -47,5 +42,5 @@ function placeToReopen({ status, standbys, confirmed }: ClusterState): string | 
   const unknown = voters.filter(({ clientUrls }) => isUnknown(origins(clientUrls)));
   if (belongs && voters.length - unknown.length >= status.quorum) return undefined;
   const candidates = origins(voters.flatMap(({ answers, clientUrls }) => (answers ? clientUrls : [])));
-  return candidates.find((url) => url.startsWith(`${location.protocol}//`));
+  return candidates.find(isHome) ?? candidates.find((url) => url.startsWith(`${location.protocol}//`));
 }
