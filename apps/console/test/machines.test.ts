@@ -5,11 +5,12 @@ import {
   LadderMember,
   MemberSample,
   StandbyEntry,
+  TimelineStep,
 } from '@understudy/protocol';
 import { describe, expect, it } from 'vitest';
 import { eventRuns } from '../src/cluster/event-runs.js';
 import { loadPoints } from '../src/cluster/load-points.js';
-import { foldedStandbys, machinesOf } from '../src/cluster/machines.js';
+import { foldedStandbys, machinesAfter, machinesOf } from '../src/cluster/machines.js';
 
 function shown(...fields: Partial<LadderMember>[]) {
   const members = fields.map((each, id) =>
@@ -58,6 +59,12 @@ it('the standbys that stay visible come from every zone', () => {
     's1',
     's2',
   ]);
+});
+
+it('a standby that fails in a what-if stays down in the steps that no longer name it', () => {
+  const standbys = [...'ab'].map((name) => StandbyEntry.create({ name, registration: name, connected: true }));
+  const now = machinesOf(ClusterState.create({ confirmed: true, standbys }));
+  expect(machinesAfter(TimelineStep.create(), now, ['b']).map(({ rung }) => rung)).toEqual(['standby', 'lost']);
 });
 
 it('equal events share a row only if they follow each other', () => {

@@ -42,7 +42,7 @@ export function Charts() {
           ['reads', 'readMs'],
         ]}
       />
-      <Chart title="Largest lag" unit="" points={points} lines={[['entries', 'lag']]} />
+      <Chart title="Largest lag, in entries" unit="" points={points} lines={[['behind', 'lag']]} />
     </div>
   );
 }

@@ -13,6 +13,7 @@ import { LadderStage } from './ladder-stage.js';
 import { MembersTable } from './members-table.js';
 import { MigrationCard } from './migration-card.js';
 import { Problems } from './problems.js';
+import { StartCards } from './start-cards.js';
 import { Verdict } from './verdict.js';
 
 export function ClusterView() {
@@ -21,6 +22,7 @@ export function ClusterView() {
   return (
     <Page title="Cluster" lead={sourceOf(now)} actions={<ClusterCommands paused={state.status?.paused === true} />}>
       <Verdict picture={now} />
+      <StartCards state={state} />
       <Problems state={state} />
       <MigrationCard status={state.migration} />
       <LadderStage state={state} isOld={now.lost !== undefined} aside={<Charts />} below={<RecentEvents />} />
@@ -33,8 +35,9 @@ export function ClusterView() {
 
 function sourceOf({ state, lost }: ClusterPicture): string {
   const { status, servedBy, confirmed } = state;
-  const name = status?.members.find(({ id }) => id === servedBy)?.name || hexId(servedBy);
+  const nameOf = (id = 0): string => status?.members.find((member) => member.id === id)?.name || hexId(id);
+  const name = nameOf(servedBy);
   if (lost !== undefined) return `The connection to ${name} is lost`;
   if (!confirmed) return `As far as ${name} knows; no leader confirms it`;
-  return `Live from ${name} · term ${status?.term}`;
+  return `Live from ${name} · leader ${nameOf(status?.leader)} · term ${status?.term}`;
 }

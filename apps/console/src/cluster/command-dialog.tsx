@@ -6,7 +6,7 @@ import { Confirm, type Run } from '../ui/dialog.js';
 import { Loaded, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
 import { Prose } from './prose.js';
-import { Holds, Timeline } from './timeline.js';
+import { END_OF_FORECAST, Holds, Timeline } from './timeline.js';
 
 export interface Command {
   /** Names the effect; it is the title, and the text of the button. */
@@ -87,7 +87,7 @@ function Preview({ answer }: { readonly answer: WhatIfResponse }) {
         </Notice>
       </div>
       {!refusal && <Timeline label="Preview" steps={steps} />}
-      {!refusal && <Holds title="Still waiting" holds={holds} />}
+      {!refusal && <Holds title={END_OF_FORECAST} holds={holds} />}
     </>
   );
 }

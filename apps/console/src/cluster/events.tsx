@@ -32,7 +32,9 @@ export function EventsView() {
   const shown = events.value.filter(
     (event) =>
       (kind === '' || event.kind === kind) &&
-      `${event.text} ${event.detail} ${event.user}`.toLowerCase().includes(words.toLowerCase()),
+      `${event.kind} ${event.text} ${event.outcome} ${event.detail} ${event.user}`
+        .toLowerCase()
+        .includes(words.toLowerCase()),
   );
   return (
     <Page title="Events" lead="The cluster keeps its last 500 events, even if the leader changes.">

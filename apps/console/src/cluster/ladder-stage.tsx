@@ -11,7 +11,7 @@ import { Ladder } from './ladder.js';
 import { MachineDialog } from './machine-dialog.js';
 import { type Machine, machinesAfter, machinesOf } from './machines.js';
 import { Prose } from './prose.js';
-import { Holds, Remarks, Timeline, timeOf } from './timeline.js';
+import { END_OF_FORECAST, Holds, Remarks, Timeline, timeOf } from './timeline.js';
 
 const STEP_MS = 1200;
 /** The cluster changes while a what-if is shown. */
@@ -29,7 +29,7 @@ interface StageProps {
 export function LadderStage({ state, isOld, below, aside }: StageProps) {
   const machines = machinesOf(state);
   const [marked, setMarked] = useState<ReadonlySet<string>>(new Set());
-  const [opened, setOpened] = useState<string>();
+  const [opened, setOpened] = useState<Machine>();
   const fail = machines.filter(({ key }) => marked.has(key)).map(({ ref }) => ref);
   const whatIf = useLoad(
     async (signal) => (fail.length === 0 ? undefined : client().ladder.whatIf({ fail }, { signal })),
@@ -45,20 +45,22 @@ export function LadderStage({ state, isOld, below, aside }: StageProps) {
     setMarked(next);
     player.select(0);
   };
-  const machine = machines.find(({ key }) => key === opened);
+  // A member keeps its ref when it gets a name, and a standby its key when it becomes a member.
+  const machine = machines.find(({ ref }) => ref === opened?.ref) ?? machines.find(({ key }) => key === opened?.key);
+  if (opened && !machine) setOpened(undefined);
   const hint = step ? (
     <Badge tone="accent">Simulation: {timeOf(step).toLowerCase()}</Badge>
   ) : (
     <small class="muted">Click a machine or zone to preview its failure</small>
   );
   return (
-    <div class="stage" data-simulated={step !== undefined} data-old={isOld}>
+    <div class="stage" data-simulated={step !== undefined} data-old={isOld} data-what-if={fail.length > 0}>
       <Card title="Ladder" actions={hint} flush>
         <Ladder
-          machines={step ? machinesAfter(step, machines) : machines}
+          machines={step ? machinesAfter(step, machines, fail) : machines}
           marked={marked}
           onMark={mark}
-          onOpen={({ key }) => setOpened(key)}
+          onOpen={setOpened}
         />
       </Card>
       <div class="stack stage-aside">
@@ -113,7 +115,7 @@ function Outcome({ answer, player }: { readonly answer: WhatIfResponse; readonly
         <Prose text={answer.summary} />
       </p>
       <Timeline label="Steps of the what-if" steps={answer.steps} selected={player.at} onSelect={player.select} />
-      <Holds title="Still waiting" holds={answer.holds} />
+      <Holds title={END_OF_FORECAST} holds={answer.holds} />
       <Remarks title="The times assume" texts={answer.assumptions} />
     </>
   );

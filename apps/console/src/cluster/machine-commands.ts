@@ -2,6 +2,7 @@
 import { LadderService } from '@understudy/protocol';
 import { client } from '../session/session.js';
 import type { Run, RunOptions } from '../ui/dialog.js';
+import { addCommand } from './add-member.js';
 import type { Command } from './command-dialog.js';
 import { type Machine, votes } from './machines.js';
 
@@ -13,13 +14,16 @@ export interface MachineCommand extends Command {
 type Row = readonly [type: string, verb: string, action: string, done: string, run: Run];
 
 export function commandsOf(machine: Machine): MachineCommand[] {
-  return rowsOf(machine)
+  const { standby } = machine;
+  const commands = rowsOf(machine)
     .filter((row) => row !== false)
     .map(([type, verb, action, done, run]) => ({
       ...{ verb, action, done, run },
       danger: type === 'remove' || type === 'leave',
       preview: { command: { type, machine: machine.ref } },
     }));
+  if (!standby?.drained || !standby.connected || standby.standbyOnly) return commands;
+  return [...commands, { ...addCommand('spare', { ...standby, name: machine.name }), verb: 'Use again' }];
 }
 
 function rowsOf(machine: Machine): (Row | false)[] {

@@ -15,6 +15,7 @@ import { Remarks } from './timeline.js';
 
 /** How the commands differ, by their type. */
 const EFFECTS: Readonly<Record<string, string>> = {
+  add: 'Makes it a learner that votes if a voter fails or is missing.',
   approve: 'Lets it be activated, which gives it a copy of all data.',
   'move-leader': 'Transfers the leadership to it.',
   promote: 'Makes it a voter.',

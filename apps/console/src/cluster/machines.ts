@@ -28,6 +28,7 @@ interface Health {
 
 /** After an election, a standby needs a moment to find the new leader. */
 const RECONNECT_MS = 5000;
+const DOWN: Health = { tone: 'bad', text: 'down' };
 
 export function machinesOf(state: ClusterState): Machine[] {
   const members = (state.status?.members ?? []).map((member) => {
@@ -43,19 +44,26 @@ export function machinesOf(state: ClusterState): Machine[] {
   return placed([...members, ...standbys]);
 }
 
-/** The machines after a step of a what-if. It names only the standbys that take part, so the others stay as they are. */
-export function machinesAfter(step: TimelineStep, now: readonly Machine[]): Machine[] {
+/**
+ * The machines after a step of a what-if, in which those with the refs `failed` fail. A step names only the standbys that
+ * still take part.
+ */
+export function machinesAfter(step: TimelineStep, now: readonly Machine[], failed: readonly string[]): Machine[] {
   const moved = step.machines.map(({ key: ref, name, zone, role, up }) => {
     const before = now.find((machine) => machine.ref === ref);
     const was = before?.role ?? 'new';
     const health: Health = !up
-      ? { tone: 'bad', text: 'down' }
+      ? DOWN
       : { tone: was === role ? 'good' : 'accent', text: was === role ? 'up' : `was ${was}` };
     return { ref, name: before?.name ?? (name || ref), zone, role, health };
   });
   const others = now.filter(({ ref }) => !moved.some((machine) => machine.ref === ref));
   const removed = { role: 'none', health: { tone: 'bad', text: 'removed' } } as const;
-  return placed([...moved, ...others.map((machine) => (machine.standby ? machine : { ...machine, ...removed }))]);
+  const left = others.map((machine) => {
+    if (!machine.standby) return { ...machine, ...removed };
+    return failed.includes(machine.ref) ? { ...machine, health: DOWN } : machine;
+  });
+  return placed([...moved, ...left]);
 }
 
 /** The standbys beyond `limit`. Among equally urgent ones the zones take turns, so that no zone's column looks empty. */

@@ -1,8 +1,9 @@
 // The settings of the automation. Changes are collected, previewed, and then set together.
 import './policy-view.css';
+import { signal } from '@preact/signals';
 import type { PolicySetting } from '@understudy/protocol';
 import { useState } from 'preact/hooks';
-import { client, picture } from '../session/session.js';
+import { client, picture, userName } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import type { Run } from '../ui/dialog.js';
 import { plural } from '../ui/format.js';
@@ -29,27 +30,32 @@ const MEANINGS: Readonly<Record<string, string>> = {
   spreadBy: 'What voters are spread over: zone, or none.',
 };
 
+/** It outlasts a change of view, but not one of the user. */
+const draft = signal<Readonly<Record<string, string>>>({});
+const discard = (): void => {
+  draft.value = {};
+};
+userName.subscribe(discard);
+
 export function PolicyView() {
   const { policy, status } = picture().state;
-  const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
+  const typed = draft.value;
   /** The version of the policy that the open preview is about. */
   const [previewed, setPreviewed] = useState<number>();
-  const wordOf = ({ name }: PolicySetting): string | undefined => typed[name]?.trim();
-  const changed = policy.filter(
-    (setting) => ![undefined, setting.isSet ? setting.value : ''].includes(wordOf(setting)),
-  );
-  const words = Object.fromEntries(changed.map((setting) => [setting.name, wordOf(setting) || 'default']));
+  // An unchanged value counts too: setting activeSize again lets the leader remove voters that were promoted beyond it.
+  const changed = policy.filter(({ name }) => name in typed);
+  const words = Object.fromEntries(changed.map(({ name }) => [name, typed[name]?.trim() || 'default']));
   const forbidden = whyNoCommand();
   const submit = (event: Event): void => {
     event.preventDefault();
     setPreviewed(status?.policyVersion ?? 0);
   };
-  const run: Run = async ({ signal }) => {
+  const run: Run = async (options) => {
     // A policy that was never changed has version 0, which the server takes for no condition.
-    if ((await client().ladder.policy({ signal })).version !== previewed)
+    if ((await client().ladder.policy(options)).version !== previewed)
       throw new Error('The policy has changed since this preview. Nothing was set: close it, and preview again.');
-    await client().ladder.setPolicy(words, { version: previewed, signal });
-    setTyped({});
+    await client().ladder.setPolicy(words, { version: previewed, ...options });
+    discard();
   };
   return (
     <Page title="Policy" lead="Within these limits the leader promotes, replaces and removes members by itself.">
@@ -65,18 +71,18 @@ export function PolicyView() {
               key={setting.name}
               setting={setting}
               typed={typed[setting.name]}
-              onType={(text) => setTyped({ ...typed, [setting.name]: text })}
+              onType={(text) => (draft.value = { ...typed, [setting.name]: text })}
             />
           ))}
           <div class="row policy-foot">
             <span class="muted">
               {changed.length === 0 ? 'Empty means the default.' : plural(changed.length, 'change')}
             </span>
-            {changed.length > 0 && <Button onClick={() => setTyped({})}>Discard</Button>}
+            {changed.length > 0 && <Button onClick={discard}>Discard</Button>}
             <Button
               type="submit"
               kind="primary"
-              forbidden={changed.length === 0 ? 'Change a setting first.' : undefined}
+              forbidden={changed.length === 0 ? 'Change a setting first, or type its value again.' : undefined}
             >
               Preview
             </Button>
@@ -92,7 +98,7 @@ export function PolicyView() {
             {changed
               .map(
                 ({ name, value, defaultValue }) =>
-                  `${name} changes from ${value} to ${typed[name]?.trim() || defaultValue}.`,
+                  `${name} is ${value}, and will be ${typed[name]?.trim() || defaultValue}.`,
               )
               .join(' ')}
           </p>

@@ -61,6 +61,9 @@ function Step({ step }: { readonly step: TimelineStep }) {
   );
 }
 
+/** The title of a forecast's holds, whose texts are in the present tense. */
+export const END_OF_FORECAST = 'At the end of this forecast, the leader would report';
+
 /** What the leader holds back, and why. */
 export function Holds({ title, holds }: { readonly title: string; readonly holds: readonly PlanHold[] }) {
   const lacksStandby = new Set(holds.filter(({ reason }) => reason === 'no-standby').map(({ memberId }) => memberId));

@@ -3,8 +3,9 @@ import type { Client } from '@understudy/client';
 import { AlarmAction, AlarmType, MaintenanceService } from '@understudy/protocol';
 import { freePorts, lacks, type TestCluster, waitUntil } from '@understudy/testbed';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Browser, inspect, logIn } from './browser.js';
+import { runCommandOf } from './commands.js';
 import { clientOf, condition, headline, onRung, startStandby, startZoned } from './zoned-cluster.js';
 
 /** The name of a machine may have no `=`. */
@@ -76,6 +77,23 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     await onRung(page, 'standby', 'n4').waitFor();
   });
 
+  it('names the leader, and shows the result of a what-if, on the screen of a phone', async () => {
+    const desktop = page.viewportSize() ?? expect.fail();
+    onTestFinished(() => page.setViewportSize(desktop));
+    await page.setViewportSize({ width: 360, height: 640 });
+    const isOnScreen = (text: string) =>
+      page
+        .getByText(text)
+        .first()
+        .evaluate((element) => element.getBoundingClientRect().bottom <= innerHeight);
+    await page.evaluate(() => scrollTo(0, 0));
+    expect(await isOnScreen(`leader ${(await cluster.leader()).name}`)).toBe(true);
+    await onRung(page, 'leader').evaluate((tile) => tile.scrollIntoView({ block: 'center' }));
+    await onRung(page, 'leader').getByRole('button').first().click();
+    expect(await isOnScreen('The failure tolerance falls')).toBe(true);
+    await button('Clear').click();
+  });
+
   it('says that two failed zones cost the quorum', async () => {
     await button('Zone b').click();
     await button('Zone c').click();
@@ -110,11 +128,15 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     await page.keyboard.press('Escape');
     await page.getByLabel('failoverAfter', { exact: true }).fill('20s');
     await inspect(page, 'policy');
+    for (const name of ['Events', 'Policy']) await page.getByRole('link', { name }).click();
     await button('Preview').click();
     await confirm('Set failoverAfter to 20s');
     expect((await client.ladder.policy()).settings).toContainEqual(
       expect.objectContaining({ name: 'failoverAfter', value: '20s' }),
     );
+    await page.getByLabel('failoverAfter', { exact: true }).fill('20s');
+    await button('Preview').click();
+    await confirm('Set failoverAfter to 20s');
     await page.getByRole('link', { name: 'Cluster' }).click();
   });
 
@@ -130,6 +152,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
   it('adds a learner, corrects its address, promotes, demotes and removes it', async () => {
     const machine = await cluster.prepareMachine('n5');
     await button('Add member').click();
+    await page.getByLabel('Name').fill('misspelt');
     await page.getByLabel('Peer URL').fill(`http://127.0.0.1:${await freePorts(1)}`);
     await page.getByRole('dialog').getByRole('combobox').selectOption('learner');
     await page.getByText('What will happen').waitFor();
@@ -143,8 +166,10 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     await page.getByLabel('Peer URL').fill(machine.peerUrl);
     await page.getByRole('button', { name: /^Reach .* at this address$/ }).click();
     await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await button('Details and commands of misspelt').click();
     machine.process.start();
-    await onRung(page, 'learner', 'n5').getByText('in sync').waitFor();
+    await page.getByRole('dialog', { name: 'n5' }).getByText('in sync').waitFor();
+    await button('Close').click();
     await openCommand('n5', 'Promote');
     await confirm('Give n5 a vote');
     expect((await memberNamed('n5'))?.role).toBe('voter');
@@ -155,6 +180,42 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     await openCommand('n5', 'Remove');
     await confirm('Remove n5 from the cluster now');
     expect(await memberNamed('n5')).toBeUndefined();
+  });
+
+  it('shows the command that starts a member, whatever its name, also after a reload', async () => {
+    const name = `-it's $(echo a) "name"`;
+    const [peerUrl = '', clientUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+    await button('Add member').click();
+    await page.getByLabel('Name').fill(name);
+    await page.getByLabel('Peer URL').fill(peerUrl);
+    await page.getByRole('textbox', { name: 'Zone' }).fill('b');
+    await page.getByRole('dialog').getByRole('combobox').selectOption('spare');
+    await confirm('Add a spare');
+    await page.reload();
+    await page.locator('pre', { hasText: '--bcrypt-cost=4' }).waitFor();
+    await inspect(page, 'start');
+    const server = await runCommandOf(page, name, cluster.directory, [
+      `--listen-client-urls=${clientUrl}`,
+      '--data-dir=spare',
+    ]);
+    onTestFinished(() => server.stop());
+    await onRung(page, 'learner', name).getByText('in sync').waitFor();
+    const member = await memberNamed(name);
+    expect(member).toMatchObject({ started: true, zone: 'b', promotionTriggers: ['size', 'failover'] });
+    await client.cluster.memberRemove(member?.id ?? 0);
+  });
+
+  it('opens no dialog by itself when a standby returns', async () => {
+    const { process } = cluster.member('n4');
+    await button('Details and commands of n4').click();
+    await process.stop();
+    const { standbys } = await client.ladder.standbyList();
+    const registration = standbys.find(({ name }) => name === 'n4')?.registration ?? '';
+    await waitUntil('the removal', () => client.ladder.standbyRemove(registration));
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    process.start();
+    await onRung(page, 'standby', 'n4').getByText('ready').waitFor();
+    expect(await page.getByRole('dialog').count()).toBe(0);
   });
 
   it('shows an alarm with what to do, and clears it', async () => {
@@ -213,6 +274,9 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     await page.getByRole('link', { name: 'All events' }).click();
     await page.getByText(`by ${MARKUP}`).waitFor();
     await inspect(page, 'events');
+    await page.getByLabel('Search').fill('election');
+    await page.locator('.events .badge', { hasText: 'election' }).first().waitFor();
+    await page.getByLabel('Search').fill('');
     await page.getByRole('radio', { name: 'Elections' }).check();
     await page.getByText(`by ${MARKUP}`).waitFor({ state: 'detached' });
     await page.getByRole('link', { name: 'Cluster' }).click();

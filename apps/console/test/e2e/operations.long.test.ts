@@ -2,13 +2,11 @@
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { lacks, ServerProcess, TestCluster } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Browser, inspect } from './browser.js';
+import { CTL_BIN } from './commands.js';
 import { clientOf, onRung, QUICK_POLICY, startStandby, startZoned } from './zoned-cluster.js';
-
-const CTL_BIN = fileURLToPath(new URL('../../../ctl/bin/understudyctl.js', import.meta.url));
 
 describe.skipIf(lacks('chromium'))('operations in the console', { timeout: 300_000 }, () => {
   let browser: Browser;
@@ -80,11 +78,20 @@ describe.skipIf(lacks('chromium'))('operations in the console', { timeout: 300_0
       await press(verb);
       await page.getByRole('list', { name: 'Preview' }).getByText(successor).first().waitFor();
       await press(action);
-      await page.getByRole('table', { name: 'Members' }).getByText(name).waitFor({ state: 'detached' });
+      await page
+        .getByRole('table', { name: 'Members' })
+        .getByText(name, { exact: true })
+        .waitFor({ state: 'detached' });
       await onRung(page, 'voter', successor)
         .or(onRung(page, 'leader', successor))
         .waitFor();
     }
     expect((await client.ladder.status()).members.map(({ name }) => name).sort()).toEqual(['n1', 'n5', 'n6']);
+
+    await onRung(page, 'standby', 'n2').getByText('drained').waitFor();
+    await press('Details and commands of n2');
+    await press('Use again');
+    await press('Add a spare');
+    await onRung(page, 'learner', 'n2').getByText('in sync').waitFor();
   });
 });
