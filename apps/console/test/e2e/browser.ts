@@ -12,7 +12,7 @@ const QUIET = [
   '--disable-sync',
   '--no-pings',
   '--no-proxy-server',
-  '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1',
+  '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.*.*.*',
 ];
 
 const WIDE = { width: 1280, height: 860 };
