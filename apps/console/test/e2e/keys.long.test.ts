@@ -256,8 +256,9 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await page.locator('pre.json').waitFor();
     await root.auth.userRevokeRole(MARKUP, 'reader');
     await page.getByText('Only the keys that your roles may read').waitFor();
-    await page.getByRole('alert').getByText('allows this').waitFor();
-    await link('flags').waitFor({ state: 'detached' });
+    await page.locator('.key-detail').getByText('allows this').first().waitFor();
+    await page.getByText('No key has this prefix').waitFor();
+    await page.getByText('This list may be outdated').waitFor({ state: 'detached' });
     expect(await page.getByText('watching').count()).toBe(0);
     await root.auth.userGrantRole(MARKUP, 'reader');
     await page.locator('pre.json').waitFor();
