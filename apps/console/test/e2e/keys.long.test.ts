@@ -101,7 +101,8 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await button('Cancel').click();
     expect((await stored('gone'))?.text()).toBe('theirs');
 
-    await client.delete('gone');
+    const deleted = await client.delete('gone');
+    await card.getByText(`Deleted at revision ${deleted.header.revision}`).waitFor();
     await button('Restore').click();
     await confirm('Restore the value');
     expect((await stored('gone'))?.text()).toBe('theirs');
