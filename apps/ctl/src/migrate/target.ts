@@ -38,7 +38,8 @@ const OPEN_TIMEOUT_MS = 2000;
 const RELEASE_TIMEOUT_MS = 700;
 
 const REMEDIES: Readonly<Record<string, string>> = {
-  noSpace: 'raise --quota-backend-bytes or the memory of this cluster, disarm its alarm, and run the command again',
+  noSpace:
+    'raise --quota-backend-bytes or the memory of this cluster, and run the command again when "ctl status" shows no alarm',
   requestTooLarge: 'raise --max-request-bytes of this cluster, and run the command again',
 };
 
