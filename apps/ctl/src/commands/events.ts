@@ -13,6 +13,7 @@ import { type RunContext, withClient } from '../run-context.js';
 const KINDS = ['decision', 'election', 'health', 'alarm', 'command', 'deletion'];
 /** The version of the cluster from which it keeps events. */
 const EVENTS_SINCE = 4;
+const DELETIONS_SINCE = 6;
 
 interface EventFlags {
   follow?: boolean;
@@ -38,7 +39,7 @@ export function addEventsCommand(program: Command, context: RunContext): void {
     if (limit < 0) throw badArgs(`--limit: ${limit} is negative`);
     const isWanted = filterOf(flags);
     await withClient(context, command, async ({ client, printer, flags: { writeOut } }) => {
-      const warn = warner(context);
+      const warn = warner(context, flags.kind?.includes('deletion') ? DELETIONS_SINCE : EVENTS_SINCE);
       let printed: number | undefined;
       for await (const picture of client.ladder.observe()) {
         warn(picture);
@@ -69,18 +70,18 @@ function filterOf({ kind, since }: EventFlags): (event: ClusterEvent, picture: C
 }
 
 /** Says why events may be missing, whenever that changes. */
-function warner({ io }: RunContext): (picture: ClusterPicture) => void {
+function warner({ io }: RunContext, sinceVersion: number): (picture: ClusterPicture) => void {
   let last = '';
   return (picture) => {
-    const warning = warningOf(picture);
+    const warning = warningOf(picture, sinceVersion);
     if (warning !== last && warning !== '') lineWriter(io.stderr)(`Warning: ${visible(warning)}`);
     last = warning;
   };
 }
 
-function warningOf({ state, endpoint, lost }: ClusterPicture): string {
+function warningOf({ state, endpoint, lost }: ClusterPicture, sinceVersion: number): string {
   if (lost !== undefined) return `lost ${endpoint}; looking for another member`;
   if (!state.confirmed) return `no leader answers; these are the events that ${endpoint} knows (see "ctl status")`;
-  if (state.clusterVersion >= EVENTS_SINCE) return '';
-  return `events need cluster version ${EVENTS_SINCE}, and the cluster has ${state.clusterVersion}; "ctl status" says when it is raised`;
+  if (state.clusterVersion >= sinceVersion) return '';
+  return `events need cluster version ${sinceVersion}, and the cluster has ${state.clusterVersion}; "ctl status" says when it is raised`;
 }

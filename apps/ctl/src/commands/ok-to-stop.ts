@@ -48,7 +48,8 @@ async function awaitStop(scope: CommandScope, io: Io, words: readonly string[], 
     const verdict = await checkStop(scope, words);
     if (verdict.ok) {
       const lines = [`${who} may stop: ${verdict.reason}`];
-      return scope.printer.report({ type: ClusterStatusResponse, answer: verdict.status, lines, tables: [] });
+      const tables = [{ titles: ['MAY STOP', 'REASON'], rows: [[who, verdict.reason]] }];
+      return scope.printer.report({ type: ClusterStatusResponse, answer: verdict.status, lines, tables });
     }
     const nowMs = performance.now();
     if (!verdict.mayChange || nowMs >= untilMs) {

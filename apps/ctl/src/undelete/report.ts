@@ -8,12 +8,15 @@ export interface OldState {
   readonly revision: number;
   /** Where the values are from. */
   readonly source: 'history' | 'backups';
+  /** Whether any of the keys existed then. */
+  readonly hasKeys: boolean;
 }
 
 /** Null for the outcomes that the summary covers, or that were reported when they happened. */
 const LINES: Readonly<Record<Outcome, ((key: string) => string) | null>> = {
   restorable: (key) => `would restore ${key}`,
   restored: null,
+  present: null,
   revived: null,
   leased: (key) => `skipped ${key}: it had a lease`,
   rewritten: (key) => `skipped ${key}: it was written again after its delete`,
@@ -29,18 +32,24 @@ export function* reportLines(table: KeyTable, old: OldState, flags: { isDryRun: 
     const line = LINES[outcome]?.(keyText(key, flags.isHex));
     if (line !== undefined) yield `${line}\n`;
   }
-  const { restored, skipped } = totalsOf(table);
-  const what = `${counted(restored, 'key')} of revision ${old.revision} from the ${old.source}`;
-  if (restored + skipped === 0)
-    yield `Nothing to restore: none of these keys was deleted after revision ${old.revision}\n`;
-  else
-    yield flags.isDryRun
-      ? `Would restore ${what}, and skip ${skipped}\n`
-      : `Restored ${what}, and skipped ${skipped}\n`;
+  yield `${summaryOf(table, old, flags.isDryRun)}\n`;
 }
 
-export function* reportJson(table: KeyTable, old: OldState, isDryRun: boolean): Pieces {
-  const fields = JSON.stringify({ ...old, dry_run: isDryRun, ...totalsOf(table) });
+function summaryOf(table: KeyTable, { revision, source, hasKeys }: OldState, isDryRun: boolean): string {
+  if (!hasKeys) {
+    return `Nothing to restore: revision ${revision} has no such key. Name a moment before the delete, and add --prefix for the keys under a prefix`;
+  }
+  if (table.count() === 0) return `Nothing to restore: none of these keys was deleted after revision ${revision}`;
+  const { restored, skipped, present } = totalsOf(table);
+  const what = `${counted(restored, 'key')} of revision ${revision} from the ${source}`;
+  const back = present === 0 ? '' : `; ${present} ${present === 1 ? 'is' : 'are'} back already`;
+  return isDryRun
+    ? `Would restore ${what}, and skip ${skipped}${back}`
+    : `Restored ${what}, and skipped ${skipped}${back}`;
+}
+
+export function* reportJson(table: KeyTable, { revision, source }: OldState, isDryRun: boolean): Pieces {
+  const fields = JSON.stringify({ revision, source, dry_run: isDryRun, ...totalsOf(table) });
   yield `${fields.slice(0, -1)},"keys":[`;
   let separator = '';
   for (const { key, outcome } of table.outcomes()) {
@@ -51,7 +60,8 @@ export function* reportJson(table: KeyTable, old: OldState, isDryRun: boolean): 
 }
 
 /** In a dry run, `restored` counts the keys that would be. */
-function totalsOf(table: KeyTable): { restored: number; skipped: number } {
+function totalsOf(table: KeyTable): { restored: number; skipped: number; present: number } {
   const skipped = table.count('leased') + table.count('rewritten') + table.count('too-large');
-  return { restored: table.count() - skipped, skipped };
+  const present = table.count('present');
+  return { restored: table.count() - skipped - present, skipped, present };
 }

@@ -47,8 +47,8 @@ export async function undelete(scope: Omit<Deps, 'table' | 'progress'>, request:
 
 async function restore(deps: Deps, { keys, moment, isDryRun }: Request): Promise<OldState> {
   await checkCluster(deps.client, keys, moment);
-  const old = await readOldKeys(deps, keys, moment);
-  if (deps.table.count() > 0) await excludePresentKeys(deps, keys, old.revision);
+  const old = { ...(await readOldKeys(deps, keys, moment)), hasKeys: deps.table.count() > 0 };
+  if (old.hasKeys) await excludePresentKeys(deps, keys, old.revision);
   if (deps.table.count() === 0) return old;
   const watch = await followPuts(deps, keys, old.revision);
   try {
@@ -71,7 +71,7 @@ async function checkCluster(client: Client, keys: KeyRange, moment: Moment): Pro
   });
 }
 
-async function readOldKeys(deps: Deps, keys: KeyRange, moment: Moment): Promise<OldState> {
+async function readOldKeys(deps: Deps, keys: KeyRange, moment: Moment): Promise<Omit<OldState, 'hasKeys'>> {
   const { client, table, progress } = deps;
   if ('revision' in moment) {
     let count = 0;
@@ -100,7 +100,7 @@ async function excludePresentKeys({ client, table, progress }: Deps, keys: KeyRa
     const { kvs, more } = await client.range(rest, { keysOnly: true, limit: PAGE_KEYS });
     for (const kv of kvs) {
       if (kv.createRevision <= revision) table.remove(kv.key);
-      else table.noteLater(kv, revision);
+      else table.noteCurrent(kv);
     }
     count += kvs.length;
     const last = kvs.at(-1);
@@ -143,10 +143,21 @@ async function write({ client, table, progress, io, flags }: Deps, watch: PutWat
       ? [ExitCode.interrupted, 'interrupted']
       : [exitCodeOf(cause), describeError(cause)];
     const done = `${written} of ${counted(total, 'key')}`;
-    throw new CtlError(code, `${text}; at least ${done} are restored, and a repeat of this command continues`, {
-      cause,
-    });
+    throw new CtlError(
+      code,
+      `${text}; at least ${done} are restored, and a repeat of this command continues${conditionOf(cause)}`,
+      {
+        cause,
+      },
+    );
   });
+}
+
+/** What must change before a repeat can succeed. */
+function conditionOf(error: unknown): string {
+  const name = error instanceof ClientError ? etcdErrorName(error.message) : undefined;
+  if (name === 'permissionDenied') return ' once this user may write the keys';
+  return name === 'noSpace' ? ' once the database has free space; see "ctl status"' : '';
 }
 
 function failIfIncomplete(table: KeyTable, { revision }: OldState): void {

@@ -48,6 +48,10 @@ describe('with three voters and a standby', { timeout: 180_000 }, () => {
     expect(code).toBe(0);
   });
 
+  it('prints its answer as a table too', async () => {
+    expect((await ask('n4', '--wait=1m', '-w=table')).stdout).toMatch(/MAY STOP.*n4 .* in sync/s);
+  });
+
   it('refuses at the moment that another voter stands still, before the leader misses it', async () => {
     const [paused, asked] = followers as [TestMember, TestMember];
     paused.process.signal('SIGSTOP');

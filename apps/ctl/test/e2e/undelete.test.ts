@@ -118,7 +118,7 @@ it('prints any key as text, and as base64 in JSON', async () => {
   const revision = await deleted('c/', []);
   expect((await undelete('c/', revision, '--dry-run')).stdout).toContain('would restore "c/\\x1b[2J\\n\\xff"\n');
   expect(JSON.parse((await undelete('c/', revision, '-w', 'json')).stdout)).toEqual({
-    ...{ revision, source: 'history', dry_run: false, restored: 1, skipped: 0 },
+    ...{ revision, source: 'history', dry_run: false, restored: 1, skipped: 0, present: 0 },
     keys: [{ key: key.toString('base64'), outcome: 'restored' }],
   });
 });
@@ -155,6 +155,25 @@ it('continues after an interrupt, and revives no key that was consumed in betwee
   expect(consumed).toBeGreaterThan(0);
   expect((await undelete('g/', revision)).stdout).toContain(`Restored ${200 - consumed} keys`);
   expect(Object.keys(await textsUnder(client, 'g/'))).toEqual(numbers(200).slice(consumed));
+});
+
+it('tells the keys that an earlier run has put back from those that a client has changed since', async () => {
+  await client.put('m/empty', '');
+  const revision = await deleted('m/', ['changed', 'same']);
+  await undelete('m/', revision);
+  await client.put('m/changed', 'newer');
+  expect((await undelete('m/', revision)).stdout.split('\n')).toEqual([
+    'skipped "m/changed": it was written again after its delete',
+    `Restored 0 keys of revision ${revision} from the history, and skipped 1; 2 are back already`,
+    '',
+  ]);
+});
+
+it('says what to change if --prefix is missing, or the revision is that of the delete', async () => {
+  const revision = await deleted('n/', ['1']);
+  const stdout = expect.stringMatching(/has no such key. Name a moment before the delete, and add --prefix/);
+  expect(await ctl(['undelete', 'n/', `--rev=${revision}`])).toMatchObject({ stdout });
+  expect(await undelete('n/', revision + 1)).toMatchObject({ stdout });
 });
 
 it('does not retry a transaction whose outcome is unknown', async () => {
@@ -215,19 +234,25 @@ it('refuses a compacted revision if there are no backups', async () => {
 
 it("needs only the user's permissions on the keys", async () => {
   await putAll(client, 'other/', ['1']);
+  await putAll(client, 'seen/', ['1']);
   const revision = await deleted('shop/', ['1']);
+  await client.delete('seen/1');
   for (const words of [
     'user add root:secret',
     'user grant-role root root',
     'user add app:secret',
     'role add shop',
     'role grant-permission shop readwrite shop/ --prefix',
+    'role grant-permission shop read seen/ --prefix',
     'user grant-role app shop',
     'auth enable',
   ]) {
     expect(await ctl(words.split(' '))).toMatchObject({ code: 0 });
   }
   expect((await undelete('shop/', revision, '--user=app:secret')).stdout).toContain('Restored 1 key');
+  expect((await undelete('seen/', revision, '--user=app:secret')).stderr).toContain(
+    'once this user may write the keys',
+  );
   expect(await undelete('other/', revision, '--user=app:secret')).toEqual({
     code: 1,
     stdout: '',

@@ -54,8 +54,9 @@ export function chooseChain(
   }
   if (revision !== undefined) {
     const searched = branch === null ? timelines : [branch.chosen];
-    const ranges = searched.flatMap((each) => rangesOf(linksOf(usable(each)))).join(', ') || 'none';
-    throw new BackupError('not-found', `${url} has no backup of revision ${revision}; it has revisions ${ranges}`);
+    const ranges = searched.flatMap((each) => rangesOf(linksOf(usable(each)))).join(', ');
+    const others = ranges === '' ? '' : `; it has revisions ${ranges}`;
+    throw new BackupError('not-found', `${url} has no backup of revision ${revision}${others}`);
   }
   const [first] = timelines.flatMap(({ backups }) => backups);
   throw new BackupError(
