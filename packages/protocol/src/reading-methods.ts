@@ -10,10 +10,8 @@ import {
   LadderService,
   LeaseService,
   MaintenanceService,
-  MigrationService,
   ObserverService,
   type RequestOp,
-  StandbyService,
   type TxnRequest,
 } from './gen/index.js';
 import type { MethodDescriptor } from './service.js';
@@ -43,10 +41,11 @@ const READING: ReadonlySet<string> = /* @__PURE__ */ new Set([
   ObserverService.methods.report.path,
   ObserverService.methods.whatIf.path,
   ObserverService.methods.whoAmI.path,
-  StandbyService.methods.locate.path,
-  MigrationService.methods.status.path,
-  MigrationService.methods.keys.path,
-  MigrationService.methods.hash.path,
+  // Without their descriptors, which would add 4 kB to every bundle for a browser.
+  '/understudy.v1.Standby/Locate',
+  '/understudy.v1.Migration/Status',
+  '/understudy.v1.Migration/Keys',
+  '/understudy.v1.Migration/Hash',
 ]);
 
 /** True if this unary call changes nothing. For some methods that depends on the request. */
