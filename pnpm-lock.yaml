@@ -183,6 +183,9 @@ importers:
       '@understudy/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      diff:
+        specifier: ^10.0.1
+        version: 10.0.1
       preact:
         specifier: ^11.3.0
         version: 11.3.0

@@ -1,13 +1,12 @@
 /** What has changed between two values, line by line. */
+import { structuredPatch } from 'diff';
 import { useMemo } from 'preact/hooks';
 import { formatsOf, shown } from './formats.js';
-import { diffLines } from './line-diff.js';
 
 const MAX_CHARACTERS = 400_000;
 const MAX_LINES = 400;
 const MAX_LINE_LENGTH = 1000;
-/** Unchanged lines that are shown on each side of a change. */
-const CONTEXT = 2;
+const TIME_LIMIT_MS = 150;
 
 interface Props {
   readonly before: Uint8Array;
@@ -38,18 +37,11 @@ function changedLines(before: Uint8Array, after: Uint8Array): string[] | null {
     const [old, now] = [shown(before, format, MAX_CHARACTERS), shown(after, format, MAX_CHARACTERS)];
     if (Math.max(old.length, now.length) > MAX_CHARACTERS) return null;
     if (old === now) continue;
-    const all = diffLines(old.split('\n'), now.split('\n'), MAX_LINES);
-    const lines = all && withContext(all);
+    const patch = structuredPatch('', '', `${old}\n`, `${now}\n`, '', '', { context: 2, timeout: TIME_LIMIT_MS });
+    const lines = patch?.hunks.flatMap((hunk, at) => (at === 0 ? hunk.lines : [' ⋯', ...hunk.lines]));
     return lines === undefined || lines.length > MAX_LINES ? null : withVisibleLineEnds(lines);
   }
   return null;
-}
-
-/** One mark stands for each run of lines that are far from a change. */
-function withContext(lines: readonly string[]): string[] {
-  const isShown = (at: number): boolean =>
-    lines.slice(Math.max(0, at - CONTEXT), at + CONTEXT + 1).some((line) => line[0] !== ' ');
-  return lines.flatMap((line, at) => (isShown(at) ? line : at === 0 || isShown(at - 1) ? ' ⋯' : []));
 }
 
 /** If the changed lines end in different ways, two of them may differ in nothing else. */

@@ -1,9 +1,8 @@
 /** A text field turns every line end into LF. These functions keep the line ends of a value through an edit. */
-import { diffLines } from './line-diff.js';
+import { diffArrays } from 'diff';
 
 const LINE_END = /\r\n|\r|\n/g;
-/** More would make each keystroke slow. */
-const MAX_CHANGED_LINES = 1000;
+const TIME_LIMIT_MS = 1000;
 
 export function withLineFeeds(text: string): string {
   return text.replace(LINE_END, '\n');
@@ -16,11 +15,11 @@ export function restoreLineEnds(edited: string, original: string): string {
   const usual = ['\n', '\r\n', '\r'].reduce((best, kind) => (count(kind) > count(best) ? kind : best));
   const lines = edited.split('\n');
   if (count(usual) === ends.length) return lines.join(usual);
-  const changes = diffLines(original.split(LINE_END), lines, MAX_CHANGED_LINES) ?? [];
+  const parts = diffArrays(original.split(LINE_END), lines, { timeout: TIME_LIMIT_MS }) ?? [];
   let next = 0;
-  const kept = changes.flatMap(([sign]) => {
-    const end = sign === '+' ? usual : ends[next++];
-    return sign === '-' ? [] : [end];
+  const kept = parts.flatMap(({ added, removed, value }) => {
+    const own = value.map(() => (added ? usual : ends[next++]));
+    return removed ? [] : own;
   });
   return lines.map((line, at) => (at === lines.length - 1 ? line : line + (kept[at] ?? usual))).join('');
 }
