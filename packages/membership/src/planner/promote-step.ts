@@ -4,7 +4,9 @@
  * time, but from one voter to three in one joint step: the cluster never stays at two voters, which stop when either
  * fails.
  */
+
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
+import { countedEntries } from '../view/counted.js';
 import type { Assignment, Readiness } from './assignment.js';
 import type { Hold } from './hold.js';
 import { isMoveBySwap } from './move-step.js';
@@ -36,7 +38,9 @@ export function planPromotion(situation: Situation, assignments: readonly Assign
   }
   if (chosen.length === 0) return { candidate: null, holds };
   const ids = chosen.map(({ id }) => id).sort((a, b) => a - b);
-  const who = chosen.map((learner) => `${describeMember(learner)}, ${lagOf(situation.view, learner)} entries behind`);
+  const who = chosen.map(
+    (learner) => `${describeMember(learner)}, ${countedEntries(lagOf(situation.view, learner))} behind`,
+  );
   return act({ type: 'promote', memberIds: ids, ...stamp(situation, `promote ${who.join(' and ')}`) }, ids, holds);
 }
 

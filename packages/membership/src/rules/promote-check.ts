@@ -3,6 +3,7 @@
  * promotion.ts has those that only the automation makes. A voter that lags would count in the quorum without helping
  * it.
  */
+
 import { describeReasons, promotionObstacles } from '../fitness/verdict.js';
 import type { Policy } from '../policy/policy.js';
 import {
@@ -14,6 +15,7 @@ import {
   type MemberView,
   membersInRole,
 } from '../view/cluster-view.js';
+import { countedEntries } from '../view/counted.js';
 import { describeFault } from '../view/fault.js';
 import { describeEstimate, describeSnapshot } from './catch-up-estimate.js';
 import { hasRun } from './down-time.js';
@@ -50,7 +52,7 @@ export function checkPromote(
     const where = `at ${member.match} of ${view.lastIndex}`;
     const limit = `at most ${policy.promoteMaxLag} are allowed`;
     const when = describeEstimate(view, member, policy);
-    return refuse('lagging', `${who} is ${lag} entries behind (${where}); ${limit}; ${when}`);
+    return refuse('lagging', `${who} is ${countedEntries(lag)} behind (${where}); ${limit}; ${when}`);
   }
   if (!options.strict) return ALLOWED;
   const obstacles = promotionObstacles(view, member, true);
