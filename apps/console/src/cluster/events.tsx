@@ -21,6 +21,7 @@ const KINDS = [
   ['health', 'Health'],
   ['alarm', 'Alarms'],
   ['command', 'Commands'],
+  ['deletion', 'Deletions'],
 ] as const;
 
 /** Changes only with a new event, so the lists are not rendered with each picture. */
