@@ -49,7 +49,11 @@ export function newClusterId(): number {
 }
 
 /** `log` must be open with a new cluster id and not in use. Resolves when all changes are durable. */
-export async function forceNewCluster(log: WalLevel, durable: SnapshotMeta): Promise<ForcedCluster> {
+export async function forceNewCluster(
+  log: WalLevel,
+  durable: SnapshotMeta,
+  termAfter = (lastTerm: number): number => lastTerm + 1,
+): Promise<ForcedCluster> {
   const { memberId, clusterId, formerClusterId } = log.identity;
   assert(formerClusterId !== 0, `the log still belongs to cluster ${clusterId}, whose members could connect`);
   if (durable.index > log.lastIndex()) {
@@ -65,7 +69,7 @@ export async function forceNewCluster(log: WalLevel, durable: SnapshotMeta): Pro
   const lastIndex = log.lastIndex();
   const knownCommitted = Math.max(log.hardState.commit, durable.index);
   const confState = await confStateAtEnd(log, durable.confState, durable.index);
-  const term = log.hardState.term + 1;
+  const term = termAfter(log.hardState.term);
   const changes = changesToSingleVoter(confState, memberId);
   const entries = changes.map((change, position): Entry => {
     const leaves = change === LEAVE_JOINT;

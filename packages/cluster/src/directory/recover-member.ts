@@ -33,6 +33,8 @@ interface RecoveryHost<Opened extends OpenedState, Result> {
   /** Reads the last entry in the state. Damage to the log before that entry loses nothing. */
   readApplied(copy: DataDirectory): Promise<WalLevelOptions['applied']>;
   openState(copy: DataDirectory, log: WalLevel, disk: Disk): Promise<Opened>;
+  /** Chooses the new cluster's first term. Default: the next one. */
+  termAfter?(lastTerm: number): number;
   /** Runs when the copy is a cluster of one. It may close the log and the state. */
   finish(forced: ForcedCluster, log: WalLevel, opened: Opened): Promise<Result>;
   /** Creates the error for a source that cannot be recovered. */
@@ -103,7 +105,7 @@ async function recoverCopy<Opened extends OpenedState, Result>(
       );
     }
     if (await isRemovedAtEnd(log, durable)) log = await withNewMemberId(log, copy.wal, durable);
-    const forced = await forceNewCluster(log, durable);
+    const forced = await forceNewCluster(log, durable, host.termAfter);
     await recordRecovery(copy.member, forced, members.get(forced.memberId)?.peerUrls ?? []);
     const result = await host.finish(forced, log, opened);
     await close();

@@ -8,6 +8,7 @@ import { recoverMember } from '../directory/recover-member.js';
 import { DirectoryError } from '../runtime/errors.js';
 import { ClusterStateMachine } from '../state/cluster-state-machine.js';
 import { type ReplicaOptions, resolveStorage } from './options.js';
+import { recoveredTerm } from './recovered-term.js';
 
 export interface Recovery {
   /** The last entry that was kept. Whatever the lost voters committed after it is gone. */
@@ -35,6 +36,7 @@ export async function recoverReplica(options: Pick<ReplicaOptions, 'directory' |
         return state.durable;
       },
       openState,
+      termAfter: recoveredTerm,
       finish: async ({ lastIndex, knownCommitted }) => ({ lastIndex, knownCommitted }),
       refuse: (message) => new DirectoryError(message),
     });

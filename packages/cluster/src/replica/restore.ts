@@ -18,6 +18,7 @@ import { CheckpointTables } from '../state/checkpoint.js';
 import { writeVersionFile } from '../state/older-code.js';
 import { checkCode, openDatabase } from '../state/open-database.js';
 import type { ReplicaConfig } from './options.js';
+import { recoveredTerm } from './recovered-term.js';
 
 /** Resolves with false if there is nothing to restore. */
 export async function restoreMember(
@@ -74,7 +75,7 @@ async function restoreState(
     const tables = former.forNewCluster();
     for (const member of bootstrap) tables.members.put(member);
     const confState = { ...EMPTY_CONF_STATE, voters: bootstrap.map(({ id }) => id) };
-    const meta = { index: index + 1, term: term + 1, confState };
+    const meta = { index: index + 1, term: recoveredTerm(term), confState };
     await database.commit(tables.encode(meta));
     return meta;
   } finally {

@@ -34,6 +34,20 @@ async function backupOf(word: string, version = 0) {
   return { restoreFrom, status };
 }
 
+it('a restore repeats no term that the former cluster used after the backup', async () => {
+  const [former] = await machines(1);
+  const [restored] = await machines(1);
+  const restoreFrom = await newFile();
+  await startAll([former]);
+  await running(former).backup(restoreFrom, WAIT);
+  for (let elections = 0; elections < 3; elections++) {
+    await former.replica.stop();
+    await startAll([former]);
+  }
+  await startAll([restored], { restoreFrom });
+  expect(running(restored).status().term).toBeGreaterThan(running(former).status().term);
+});
+
 it('a restore keeps the state, the version and the ids, and happens once', async () => {
   const { restoreFrom, status } = await backupOf('saved', 2);
   const [a] = await machines(1);

@@ -68,6 +68,22 @@ it('a survivor is recovered, its standby follows it, and a former voter is refus
   });
 });
 
+it('a recovery repeats no term that the lost voters used without the survivor', async () => {
+  const [a, b, c] = await machines(3);
+  await startAll([a, b, c]);
+  await a.add('one');
+  await a.replica.stop();
+  for (let elections = 0; elections < 3; elections++) {
+    await Promise.all([b, c].map(({ replica }) => replica.stop()));
+    await startAll([b, c]);
+  }
+  const lostTerm = b.replica.status().term;
+  await Promise.all([b, c].map(({ replica }) => replica.stop()));
+  await recoverReplica(a.options);
+  await startAll([a]);
+  expect(a.replica.status().term).toBeGreaterThan(lostTerm);
+});
+
 it('the copy of a running member is refused, but a member may move', async () => {
   const [a, b, c, d] = await machines(3);
   await startAll([a, b, c], { policy: {} });
