@@ -71,15 +71,29 @@ it('the keys survive the loss of the applied record', async () => {
   expect([own.read(99), own.state.confState.voters]).toEqual([contentOf(99), [1]]);
 });
 
+const SETTING = '\x10\x04settings';
+const ROOT = '\x10\x05root';
+
 it.each([
-  ['its setting', '\x10\x04settings', true],
-  ['root', '\x10\x05root', false],
-])('authentication after the loss of %s is reported', async (_what, key, isAuthEnabled) => {
+  ['its setting', [SETTING], 'hash'],
+  ['root', [ROOT], ''],
+  ['both', [SETTING, ROOT], ''],
+])('authentication stays enabled after the loss of %s', async (_what, keys, passwordHash) => {
   const own = await replica();
   const { auth } = own.state.mvcc;
+  auth.addUser('app', 'other', false);
   auth.addUser('root', 'hash', false);
   auth.grantRole('root', 'root');
   expect(auth.enable().ok).toBe(true);
-  expect(await salvage(own, () => lose(own, Buffer.from(key)))).toMatchObject({ isAuthEnabled });
-  expect(own.state.mvcc.auth.enabled).toBe(isAuthEnabled);
+  const losses = await salvage(own, () => Promise.all(keys.map((key) => lose(own, Buffer.from(key)))));
+  expect(losses).toMatchObject({ isAuthEnabled: true, isRootLocked: passwordHash === '' });
+  expect(own.state.mvcc.auth.enabled).toBe(true);
+  expect(own.state.mvcc.auth.user('root')).toMatchObject({ passwordHash, noPassword: false, roles: ['root'] });
+});
+
+it('authentication that was disabled stays so after the loss of root', async () => {
+  const own = await replica();
+  own.state.mvcc.auth.addUser('root', 'hash', false);
+  const losses = await salvage(own, () => lose(own, Buffer.from(ROOT)));
+  expect(losses).toMatchObject({ isAuthEnabled: false, isRootLocked: false });
 });

@@ -4,7 +4,7 @@ import { quoted } from './byte-text.js';
 
 export function salvageLines(salvage: NonNullable<Survivor['salvage']>): string[] {
   const { keys, records, unaccounted, replayedEntries, areTablesInDoubt, isAuthEnabled, originals } = salvage;
-  const { doubtful = [] } = salvage;
+  const { doubtful = [], isRootLocked } = salvage;
   const count =
     unaccounted > 0 || replayedEntries === null ? `UNKNOWN, of which ${keys.length} can be named` : keys.length;
   const lines = [
@@ -30,7 +30,9 @@ export function salvageLines(salvage: NonNullable<Survivor['salvage']>): string[
     ),
     areTablesInDoubt && 'the records of members, policy and standbys cannot be verified: check them afterwards',
     'lost: all history; the revision is raised and compacted, so watchers have to list again',
-    `authentication is ${isAuthEnabled ? 'enabled' : 'DISABLED'} afterwards`,
+    `authentication is ${isAuthEnabled ? 'enabled' : 'disabled'} afterwards`,
+    isRootLocked &&
+      "lost: root's password; start the server once with --initial-root-password-file and --reset-root-password",
     `the damaged state is kept in ${originals} until you delete it`,
   ];
   return lines.filter((line) => line !== false);

@@ -34,6 +34,8 @@ export interface Losses {
   /** Members, policy, standbys and events do not match their sum. */
   readonly areTablesInDoubt: boolean;
   readonly isAuthEnabled: boolean;
+  /** Authentication is enabled, and root cannot log in with a password until that is reset. */
+  readonly isRootLocked: boolean;
 }
 
 interface SalvageSource {
@@ -83,6 +85,7 @@ export async function salvageState({ directory, memberId, log, commandsAfter }: 
     mvcc.copy.raiseRevision(mvcc.revision + Math.max(0, log.lastIndex - (applied?.index ?? 0)) + 1);
     mvcc.compact(mvcc.revision);
     await promisify(state.flush).call(state);
+    const root = mvcc.auth.user('root');
     return {
       keys,
       ...(doubtful && { doubtful }),
@@ -92,6 +95,7 @@ export async function salvageState({ directory, memberId, log, commandsAfter }: 
       replayedEntries: replayFrom && Math.max(0, log.lastIndex - replayFrom.index),
       areTablesInDoubt: tables.value().sum !== applied?.tablesSum.sum,
       isAuthEnabled: mvcc.auth.enabled,
+      isRootLocked: mvcc.auth.enabled && root?.passwordHash === '' && !root.noPassword,
     };
   };
   return { path, finish };
