@@ -119,24 +119,26 @@ function whyUnchecked(given: Given, side: Side, isAuto: boolean): string | null 
   return given.ca === '' ? `--${names.auto} is given without --${names.ca}` : null;
 }
 
-/** As in etcd, the flags have no effect if `unchecked` gives a reason. Unlike there, the log says so. */
+/** A flag that restricts who may connect is refused if it would have no effect, which etcd accepts in silence. */
 function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn): Checks {
   const names = TLS_FLAGS[side];
-  const flagsAmong = (...keys: (keyof Given)[]): string[] => keys.filter((key) => given[key]).map((key) => names[key]);
-  const asking = flagsAmong('auth', 'commonNames', 'hosts');
+  const restricting = (['auth', 'commonNames', 'hosts', 'crl'] as const).find((key) => given[key]);
   if (unchecked !== null) {
-    const idle = [...asking, ...flagsAmong('ca', 'crl')].map((flag) => `--${flag}`);
-    if (idle.length > 0) warn(`${idle.join(', ')}: ${unchecked}, so anybody may connect`);
+    const open = `${unchecked}, so anybody may connect`;
+    if (restricting !== undefined) {
+      throw ConfigError.forFlag(names[restricting], `has no effect: ${open}. Correct that, or remove the flag`);
+    }
+    // Shared settings often name the CA on machines that have no TLS, and ask for nothing else.
+    if (given.ca !== '') warn(`--${names.ca}: ${open}`);
     return { trustedCaFile: '', clientCertAuth: false, crlFile: '', allowedCommonNames: [], allowedHosts: [] };
   }
-  if (asking[0] !== undefined && given.ca === '') {
-    throw ConfigError.forFlag(asking[0], `needs --${names.ca}; trusting every public CA would be unsafe`);
+  if (restricting !== undefined && given.ca === '') {
+    const why =
+      restricting === 'crl' ? 'no certificate is required without it' : 'trusting every public CA would be unsafe';
+    throw ConfigError.forFlag(names[restricting], `needs --${names.ca}; ${why}`);
   }
   if (given.commonNames !== undefined && given.hosts !== undefined) {
     throw conflictError(names.commonNames, names.hosts);
-  }
-  if (given.crl !== '' && given.ca === '') {
-    warn(`--${names.crl}: without --${names.ca} no certificate is required, so anybody may connect`);
   }
   return {
     trustedCaFile: given.ca,

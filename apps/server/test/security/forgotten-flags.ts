@@ -51,7 +51,10 @@ function slipsOf({ settings }: Setup, role: Role): Slip[] {
     return others.map((value) => withValue(flag.name, value));
   });
   // These flags are one setting, since the server refuses the others without their CA.
-  const withoutCa = [/^(trusted-ca-file|client-cert-a)/, /^peer-(trusted-ca-file|client-cert-auth|cert-allowed)/]
+  const withoutCa = [
+    /^(trusted-ca-file|client-cert-a|client-crl)/,
+    /^peer-(trusted-ca-file|client-cert-auth|cert-allowed|crl)/,
+  ]
     .map((pattern) => Object.keys(settings).filter((name) => pattern.test(name)))
     .filter((names) => names.length > 1)
     .map(
