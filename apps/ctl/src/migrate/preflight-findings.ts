@@ -136,9 +136,10 @@ function* etcdMembers({ etcd }: Facts, { stage, assumedStopped, hasStopCommand }
   }
 }
 
-function* authentication({ etcd, target }: Facts): Generator<Finding> {
+function* authentication({ etcd, target }: Facts, { stage }: Plan): Generator<Finding> {
   if (etcd.authEnabled && !target.authEnabled) {
-    yield warning(
+    // A cutover ends the exposure, so refusing it would only prolong that.
+    yield (stage === 'copy' ? error : warning)(
       'authentication is enabled in etcd, but not in this cluster: until it opens, anybody who reaches it can list the key names and alter the copy. Start it with --initial-root-password-file',
     );
   }

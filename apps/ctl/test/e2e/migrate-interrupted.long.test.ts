@@ -203,7 +203,7 @@ describe.skipIf(lacks('etcd'))('a migration', { timeout: 900_000 }, () => {
       skip('this etcd checks permissions behind the fence');
     const { userGrantRole, userGet, userChangePassword, authenticate } = AuthService.methods;
     await etcd.addUser('app', 'first');
-    await etcd.enableAuth('old');
+    await Promise.all([etcd.enableAuth('old'), ours.enableAuth('new')]);
     await says(startMigrate(etcd, ours), /In step/);
     await crashAt(/Fenced etcd/, etcd, ours, 'cutover');
     await etcd.call(userChangePassword, { name: 'app', password: 'second' });

@@ -28,7 +28,7 @@ test.each<[RegExp, Changes]>([
   [/^warning.*--await-migration/, { target: { isClosed: false } }],
   [/^warning.*n1 of this cluster is unreachable/, { target: { members: [{ ...N1, answers: false }] } }],
   [/^warning.*tunnel.*--stop-command/, { etcd: { members: [{ ...E1, peerUrls: [] }] } }],
-  [/^warning.*list the key names/, { target: { authEnabled: false } }],
+  [/^error.*list the key names/, { target: { authEnabled: false } }],
   [/^warning.*must log in/, { etcd: { authEnabled: false } }],
   [/^warning.*checks no permissions/, { etcd: { versions: ['3.6.0', '3.5.21'] } }],
 ])('the only finding is %s', (expected, changes) => {
