@@ -1,5 +1,5 @@
 /** Reads a file of settings for the server and for `ctl`, within limits: the path may point to an endless stream. */
-import { readTextFile } from '@understudy/text-files';
+import { readSmallTextFile } from '@understudy/text-files';
 import { type Document, isMap, isNode, isScalar, LineCounter, parseAllDocuments, visit } from 'yaml';
 
 /** A file with every flag and a comment on each has a tenth of this. */
@@ -19,7 +19,7 @@ export interface YamlFile {
 export function readYaml(file: string, refuse: (detail: string) => Error): YamlFile {
   let text: string;
   try {
-    text = readTextFile(file, MAX_BYTES);
+    text = readSmallTextFile(file, MAX_BYTES);
   } catch (error) {
     throw refuse((error as Error).message);
   }

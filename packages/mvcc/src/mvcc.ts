@@ -259,10 +259,16 @@ export class Mvcc {
     return { ok: true, remainingTtl: lease.remainingTtl };
   }
 
-  /** Listing the keys sorts them all. With `withKeys` false, the list is empty. */
-  lease(id: bigint, withKeys = true): LeaseView | undefined {
+  /** Listing the keys sorts them all. */
+  lease(id: bigint): LeaseView | undefined {
     const lease = this.state.leases.get(id);
-    return lease === undefined ? undefined : this.state.leases.view(lease, withKeys);
+    return lease === undefined ? undefined : this.state.leases.view(lease, true);
+  }
+
+  /** Like `lease`, but the list of keys is empty, so the cost does not depend on their number. */
+  leaseWithoutKeys(id: bigint): LeaseView | undefined {
+    const lease = this.state.leases.get(id);
+    return lease === undefined ? undefined : this.state.leases.view(lease, false);
   }
 
   /** Whether `holds` is true for every key on the lease; true if there is no such lease. */

@@ -95,5 +95,5 @@ test('the lookup of a lease lists its keys, unless it is told not to', async () 
   ok(mvcc.leaseGrant(1n, 60));
   ok(mvcc.put(putOf('k', 'v', { lease: 1n })));
   expect(mvcc.lease(1n)?.keys.map(text)).toEqual(['k']);
-  expect(mvcc.lease(1n, false)?.keys).toEqual([]);
+  expect(mvcc.leaseWithoutKeys(1n)?.keys).toEqual([]);
 });

@@ -4,11 +4,13 @@ import { TextFileError } from './text-file-error.js';
 
 const CHUNK_BYTES = 64 * 1024;
 
-/**
- * The decoded text of a file. Throws a TextFileError that names the file.
- * @param maxBytes a longer file is refused, and not read further; by default there is no limit
- */
-export function readTextFile(file: string, maxBytes?: number): string {
+/** The decoded text of a file. Throws a TextFileError that names the file. */
+export function readTextFile(file: string): string {
+  return decodeFile(file, readBytes(file));
+}
+
+/** Like `readTextFile`, but a file of more than `maxBytes` is refused, and not read further. */
+export function readSmallTextFile(file: string, maxBytes: number): string {
   return decodeFile(file, readBytes(file, maxBytes));
 }
 

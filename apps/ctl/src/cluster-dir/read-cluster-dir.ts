@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path';
 import type { ConfigError } from '@understudy/data-dir';
 import { CLUSTER_FILES, parseHost } from '@understudy/data-dir/internal/cluster-dir';
-import { type KeyPair, readKeyPair, readTextFile } from '@understudy/text-files';
+import { type KeyPair, readKeyPair, readSmallTextFile } from '@understudy/text-files';
 import { badArgs } from '../exit-code.js';
 
 const MAX_BYTES = 256 * 1024;
@@ -38,7 +38,7 @@ export async function readClusterDir(folder: string) {
     backupUrl: setting('backup-url'),
     backupKeyFile: pathOf('backup-key-file'),
     requiresCertificates: setting('trusted-ca-file') !== '',
-    password: (): string => reading(() => readTextFile(passwordFile, MAX_BYTES)).replace(/\n+$/, ''),
+    password: (): string => reading(() => readSmallTextFile(passwordFile, MAX_BYTES)).replace(/\n+$/, ''),
     caKey: (): string => readCa().key,
     /** The certificate names no host, so the peer port refuses it. */
     async clientCertificate(commonName: string, lifetimeMs: number): Promise<KeyPair> {

@@ -1,6 +1,6 @@
 /** `--initial-root-password-file`: the password with which a cluster that never had users gets its first one. */
 import { ConfigError } from '@understudy/data-dir';
-import { readTextFile } from '@understudy/text-files';
+import { readSmallTextFile } from '@understudy/text-files';
 import type { ServerOptions } from './server-options.js';
 
 const MAX_BYTES = 4096;
@@ -22,7 +22,7 @@ export function checkRootFlags({ initialRootPasswordFile, requireAuth, resetRoot
 
 function read(file: string): string {
   try {
-    return readTextFile(file, MAX_BYTES);
+    return readSmallTextFile(file, MAX_BYTES);
   } catch (error) {
     throw refused((error as Error).message);
   }

@@ -147,7 +147,7 @@ function remaining(
   if (!mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
   if (keys) mvcc.everyLeasedKey(id, (key) => memory.take(listedBytes(key)));
   memory.checkTaken();
-  const lease = mvcc.lease(id, keys);
+  const lease = keys ? mvcc.lease(id) : mvcc.leaseWithoutKeys(id);
   const left = mvcc.lessor.remaining(id, performance.now());
   if (lease === undefined || left === undefined) {
     return { header: member.header(), id, ttl: NO_SUCH_LEASE_TTL, grantedTtl: 0, keys: [] };

@@ -130,7 +130,7 @@ async function writeLeases(
       writer.lease(formerIds[former] as bigint, 0);
     }
     const before = formerIds[former] === id ? (formerTtls[former++] as number) : 0;
-    const ttl = source.mvcc.lease(id, false)?.grantedTtl ?? before;
+    const ttl = source.mvcc.leaseWithoutKeys(id)?.grantedTtl ?? before;
     now.leaseTtls[at] = ttl;
     if (ttl !== before) writer.lease(id, ttl);
     if ((at + 1) % LEASES_PER_TURN === 0) await setImmediate();

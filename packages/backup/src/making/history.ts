@@ -42,7 +42,7 @@ export function writeEvents(
 
 function writeEvent(writer: RecordWriter, mvcc: Mvcc, event: Event): void {
   const { lease } = event.kv;
-  writer.change(event, lease === 0n ? 0 : (mvcc.lease(lease, false)?.grantedTtl ?? 0));
+  writer.change(event, lease === 0n ? 0 : (mvcc.leaseWithoutKeys(lease)?.grantedTtl ?? 0));
 }
 
 /** The records of a long revision, which it releases. Throws BackupError `overtaken` unless they continue `after`. */

@@ -29,7 +29,7 @@ export function contentsOfMember({ ladder, mvcc }: ReplicatedState): Contents {
     revision,
     leases: [...mvcc.sortedLeaseIds()].map((id) => ({
       id,
-      ttl: mvcc.lease(id, false)?.grantedTtl ?? 0,
+      ttl: mvcc.leaseWithoutKeys(id)?.grantedTtl ?? 0,
       remainingTtl: 0,
     })),
     authEnabled: auth.enabled,
