@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { cacheFolder } from './cache-folder.js';
+import { exclusively } from './exclusively.js';
 import { reportLack } from './lacks.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -68,12 +69,14 @@ function folderOf({ commit }: Release): string {
   return join(cacheFolder('releases'), commit);
 }
 
-/** `marker` names the file that shows a finished build. */
+/** `marker` names the file that shows a finished build. Several test files may ask for the same build at once. */
 async function buildOnce(release: Release, marker: string, build: (pnpm: Pnpm) => Promise<unknown>): Promise<void> {
   const cwd = folderOf(release);
-  if (existsSync(join(cwd, marker))) return;
-  await build(async (...args) => run('npx', ['--yes', await packageManagerOf(cwd), ...args], { cwd }));
-  await writeFile(join(cwd, marker), '');
+  await exclusively(`${cwd}.lock`, async () => {
+    if (existsSync(join(cwd, marker))) return;
+    await build(async (...args) => run('npx', ['--yes', await packageManagerOf(cwd), ...args], { cwd }));
+    await writeFile(join(cwd, marker), '');
+  });
 }
 
 /** The release of pnpm that a release names, such as `pnpm@10.34.9`. */
