@@ -209,7 +209,13 @@ describe('a partition of three voters', { timeout: 240_000 }, () => {
   });
 
   it('two to two stops both sides if the fourth member votes, until it heals (figure 6, voters)', async () => {
-    await seen('n4 is promoted', () => client.cluster.memberPromote(learnerId, { retry: 'never' }));
+    expect(await status(learner)).toMatchObject({ isLearner: true });
+    // A promotion whose answer is lost on a link that has just healed cannot be repeated.
+    await seen('n4 is promoted', async () => {
+      if (!(await status(learner)).isLearner) return true;
+      await client.cluster.memberPromote(learnerId, { retry: 'never' });
+      return false;
+    });
     const [leader, near, far] = await voters();
     cluster.links.partition([leader.name, near.name], [far.name, learner.name]);
     await Promise.all(cluster.members.filter(({ process }) => process.running).map(leaderless));
