@@ -42,6 +42,10 @@ describe('a voter that falls silent again and again, by the policy as it is by d
     expect(await ladder.names('learner')).toEqual([flapping.name]);
     const decisions = await ladder.decisions();
     const changes = decisions.flatMap((text) => /^(swap|activate|promote|remove|raise|lower)/.exec(text)?.[0] ?? []);
-    expect(changes).toEqual(['raise', 'activate', 'swap']);
+    // An outage lasts about a third of `failoverAfter`, so the copy may begin before the voter counts as flapping.
+    expect(changes).toBeOneOf([
+      ['raise', 'activate', 'swap'],
+      ['activate', 'raise', 'swap'],
+    ]);
   });
 });
