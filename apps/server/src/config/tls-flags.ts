@@ -128,7 +128,6 @@ function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn
     if (restricting !== undefined) {
       throw ConfigError.forFlag(names[restricting], `has no effect: ${open}. Correct that, or remove the flag`);
     }
-    // Shared settings often name the CA on machines that have no TLS, and ask for nothing else.
     if (given.ca !== '') warn(`--${names.ca}: ${open}`);
     return { trustedCaFile: '', clientCertAuth: false, crlFile: '', allowedCommonNames: [], allowedHosts: [] };
   }

@@ -7,6 +7,6 @@
 /** Counted from here in seconds, terms stay among V8's small integers until 2094. */
 const FLOOR_EPOCH_MS = Date.UTC(2026, 0, 1);
 
-export function recoveredTerm(lastTerm: number, nowMs = Date.now()): number {
-  return Math.max(lastTerm + 1, Math.floor((nowMs - FLOOR_EPOCH_MS) / 1000));
+export function recoveredTerm(lastTerm: number): number {
+  return Math.max(lastTerm + 1, Math.floor((Date.now() - FLOOR_EPOCH_MS) / 1000));
 }
