@@ -78,6 +78,19 @@ test.each<[string, number, Record<number, Uint8Array[]>]>([
   expect(scan.finish().fault).toEqual({ segment, detail });
 });
 
+test('a scan notes a last write with any one byte changed', () => {
+  for (let at = 50; at < 100; at++) {
+    const bytes = Buffer.concat([frame(1), frame(2), new Uint8Array(50)]);
+    bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+    const scan = new SegmentScan(MARK);
+    scan.add(1, bytes);
+    expect(scan.finish().fault, `byte ${at}`).toEqual({
+      segment: 1,
+      detail: 'the last write, at byte 50, is incomplete',
+    });
+  }
+});
+
 test('a write with a changed value is found by its position', () => {
   const bytes = Buffer.concat([frame(1), frame(2), frame(3)]);
   bytes[99] = 1;

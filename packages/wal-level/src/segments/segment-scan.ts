@@ -110,10 +110,10 @@ export class SegmentScan {
     return held !== null && held.frame.sequence === sequence && !hasWholeValues(held.bytes, held.frame);
   }
 
-  /** Another write seems to have begun after the last frame. */
+  /** Another write seems to have begun after the last frame. The damage may be in its mark. */
   #noteBroken({ bytes, frame, segment }: HeldFrame): void {
-    for (let i = 0; i < MARK_BYTES; i++) if (bytes[frame.end + i] !== this.#mark[i]) return;
-    if (readFrame(bytes, frame.end, this.#mark) === null) {
+    const equalBytes = this.#mark.filter((byte, at) => bytes[frame.end + at] === byte).length;
+    if (equalBytes > MARK_BYTES / 2 && readFrame(bytes, frame.end, this.#mark) === null) {
       this.#note(segment, `the last write, at byte ${frame.end}, is incomplete`);
     }
   }
