@@ -19,6 +19,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/recover-behind-backups.test.ts',
   'apps/ctl/test/e2e/recover-damaged.test.ts',
   'apps/ctl/test/e2e/recover.test.ts',
+  'apps/ctl/test/e2e/salvage-login.test.ts',
   'apps/ctl/test/e2e/scrub.test.ts',
   'apps/ctl/test/e2e/second-disaster.test.ts',
   'apps/ctl/test/e2e/snapshot-save.test.ts',
