@@ -15,9 +15,16 @@ const SPELL_MS = 5000;
 const LONGEST_SPELL_MS = 12_000;
 const FALLS = 6;
 
-describe('a voter that falls silent again and again, by the policy as it is by default', { timeout: 240_000 }, () => {
+const ALARM_FIRST = ['raise', 'activate', 'swap'];
+/** An outage lasts about a third of `failoverAfter`, so an early copy may begin before the voter counts as flapping. */
+const COPY_FIRST = ['activate', 'raise', 'swap'];
+
+describe.each([
+  ['by default', [], [ALARM_FIRST, COPY_FIRST]],
+  ['without the early copy', ['--policy=warmReserve=false'], [ALARM_FIRST]],
+])('a voter that fails again and again, %s', { timeout: 240_000 }, (_, flags, orders) => {
   it('five seconds down and five up for a minute, is replaced by a standby, and stays a learner with an alarm', async () => {
-    cluster = await TestCluster.start({ flags: ['--policy=activeSize=3'] });
+    cluster = await TestCluster.start({ flags: ['--policy=activeSize=3', ...flags] });
     const ladder = new LadderView(cluster);
     const standby = await cluster.prepareMachine('s1');
     standby.process.start();
@@ -42,10 +49,6 @@ describe('a voter that falls silent again and again, by the policy as it is by d
     expect(await ladder.names('learner')).toEqual([flapping.name]);
     const decisions = await ladder.decisions();
     const changes = decisions.flatMap((text) => /^(swap|activate|promote|remove|raise|lower)/.exec(text)?.[0] ?? []);
-    // An outage lasts about a third of `failoverAfter`, so the copy may begin before the voter counts as flapping.
-    expect(changes).toBeOneOf([
-      ['raise', 'activate', 'swap'],
-      ['activate', 'raise', 'swap'],
-    ]);
+    expect(changes).toBeOneOf(orders);
   });
 });
