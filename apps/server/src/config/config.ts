@@ -176,13 +176,13 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     watchProgressIntervalMs: options.watchProgressNotifyIntervalMs,
     corruptCheckIntervalMs: options.corruptCheckTimeMs,
     compactHashCheckIntervalMs: options.compactHashCheckEnabled ? options.compactHashCheckTimeMs : 0,
-    clientTls: tlsFiles({ options, dataDir, warn }, 'client', {
+    clientTls: tlsFiles({ options, dataDir }, 'client', {
       'listen-client-urls': listenClientUrls,
       'listen-client-http-urls': urls.listenClientHttpUrls,
       'listen-metrics-urls': urls.listenMetricsUrls,
       'advertise-client-urls': options.autoTls ? advertiseClientUrls : [],
     }),
-    peerTls: tlsFiles({ options, dataDir, warn }, 'peer', {
+    peerTls: tlsFiles({ options, dataDir }, 'peer', {
       'listen-peer-urls': listenPeerUrls,
       'initial-advertise-peer-urls': advertisePeerUrls,
     }),

@@ -5,7 +5,7 @@ import { getCiphers } from 'node:tls';
 import { ConfigError } from '@understudy/data-dir';
 import type { TlsFiles } from '@understudy/rpc-server';
 import { usesTls } from '../net/address-kinds.js';
-import type { FilledOptions, Warn } from './defaults.js';
+import type { FilledOptions } from './defaults.js';
 import { CombinationError, conflictError, requireTogether } from './flag-errors.js';
 
 /** The subdirectory of the data directory for self-signed certificates. */
@@ -66,7 +66,7 @@ function givenFor(options: FilledOptions, side: Side) {
  * that the server makes itself is kept in `dataDir`, where etcd has it.
  */
 export function tlsFiles(
-  { options, dataDir, warn }: { readonly options: FilledOptions; readonly dataDir: string; readonly warn: Warn },
+  { options, dataDir }: { readonly options: FilledOptions; readonly dataDir: string },
   side: Side,
   urls: Readonly<Record<string, readonly string[]>>,
 ): TlsFiles | null {
@@ -83,7 +83,7 @@ export function tlsFiles(
       throw ConfigError.forFlag(flag, `${secure} requires TLS; set --${names.cert} and --${names.key}`);
     }
   }
-  const checks = checksOf(given, side, whyUnchecked(given, side, isAuto), warn);
+  const checks = checksOf(given, side, whyUnchecked(given, side, isAuto));
   if (certFile === '' && !isAuto) return null;
   const made = join(dataDir, CERTIFICATES, side);
   return {
@@ -120,15 +120,14 @@ function whyUnchecked(given: Given, side: Side, isAuto: boolean): string | null 
 }
 
 /** A flag that restricts who may connect is refused if it would have no effect, which etcd accepts in silence. */
-function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn): Checks {
+function checksOf(given: Given, side: Side, unchecked: string | null): Checks {
   const names = TLS_FLAGS[side];
-  const restricting = (['auth', 'commonNames', 'hosts', 'crl'] as const).find((key) => given[key]);
+  const restricting = (['auth', 'commonNames', 'hosts', 'crl', 'ca'] as const).find((key) => given[key]);
   if (unchecked !== null) {
-    const open = `${unchecked}, so anybody may connect`;
     if (restricting !== undefined) {
-      throw ConfigError.forFlag(names[restricting], `has no effect: ${open}. Correct that, or remove the flag`);
+      const why = `has no effect: ${unchecked}, so anybody may connect. Correct that, or remove the flag`;
+      throw ConfigError.forFlag(names[restricting], why);
     }
-    if (given.ca !== '') warn(`--${names.ca}: ${open}`);
     return { trustedCaFile: '', clientCertAuth: false, crlFile: '', allowedCommonNames: [], allowedHosts: [] };
   }
   if (restricting !== undefined && given.ca === '') {

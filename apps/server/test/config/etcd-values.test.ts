@@ -57,13 +57,14 @@ describe('a value that etcd starts with', () => {
     ['--corrupt-check-time=720h', { corruptCheckIntervalMs: 576 * 3_600_000 }, /576h is used/],
     ['--watch-progress-notify-interval=500us', { watchProgressIntervalMs: 100 }, /100ms is used/],
     ['--auth-token=jwt,sign-method=HS256,key=x', { jwt: { method: 'HS256' } }, /"key" is not one of/],
-    ['--trusted-ca-file=/ca', { clientTls: null }, /^--trusted-ca-file: .*no TLS/],
   ])('is replaced, with a warning: %s', (line, config, warning) => {
     expect(resolved(...line.split(' '))).toMatchObject({ config, warnings: [expect.stringMatching(warning)] });
   });
 
   it.each([
     ['--client-cert-auth --trusted-ca-file=/ca', /--client-cert-auth: has no effect: without --cert-file/],
+    ['--trusted-ca-file=/ca', /--trusted-ca-file: has no effect: without --cert-file/],
+    ['--peer-auto-tls --peer-trusted-ca-file=/ca', /--peer-trusted-ca-file: has no effect: with --peer-auto-tls/],
     ['--peer-cert-allowed-cn=a', /no TLS, so anybody may connect/],
     ['--peer-auto-tls --peer-client-cert-auth --peer-trusted-ca-file=/ca', /with --peer-auto-tls .* anybody may/],
     ['--cert-file=/c --key-file=/k --client-crl-file=/crl', /--client-crl-file: needs --trusted-ca-file/],

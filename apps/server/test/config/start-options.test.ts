@@ -168,7 +168,7 @@ describe('options', () => {
       logger.warn(fields, text);
       throw new Error('a broken logger');
     };
-    const { server } = await start({ logger: { ...logger, warn }, logLevel: 'info', trustedCaFile: '/ca' });
+    const { server } = await start({ logger: { ...logger, warn }, logLevel: 'info', backupKeyFile: '/key' });
     await server.joined;
     expect(lines).toContainEqual({
       level: 'info',
@@ -178,7 +178,7 @@ describe('options', () => {
     expect(lines).toContainEqual({
       level: 'warn',
       fields: {},
-      text: expect.stringMatching(/^ignored: trustedCaFile: without certFile/),
+      text: expect.stringMatching(/^ignored: backupKeyFile has no effect without backupUrl/),
     });
     expect(lines.filter(({ level }) => level === 'debug')).toEqual([]);
   });
