@@ -43,3 +43,10 @@ describe.each([
     expect([sink.received, sink.compactedAt]).toEqual([['del a@3 (was 1)'], null]);
   });
 });
+
+test('a watch with maxEvents is refused, since that limit would not hold', async () => {
+  const { mvcc } = await fresh();
+  const request = { ...watchOf('a', ''), maxEvents: 10 };
+  expect(() => mvcc.watch(request, new Recorder())).toThrow(/maxGatheredBytes/);
+  expect(mvcc.stats().watches).toBe(0);
+});

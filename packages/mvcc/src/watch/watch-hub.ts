@@ -10,7 +10,7 @@
 
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import { type Event, RESULT_BYTES } from '../contracts/key-value.js';
-import { isDamagedRecord } from '../contracts/mvcc-error.js';
+import { isDamagedRecord, MvccError } from '../contracts/mvcc-error.js';
 import type { Outcome } from '../contracts/outcome.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KvState } from '../state/kv-state.js';
@@ -93,6 +93,10 @@ export class WatchHub {
   }
 
   watch(request: WatchRequest, sink: WatchSink): Outcome<{ readonly watch: Watch }> {
+    // Whoever sets this limit relies on it to protect the heap.
+    if ('maxEvents' in request) {
+      throw new MvccError('misuse', "a watch has no maxEvents; use the option maxGatheredBytes and a sink's long");
+    }
     const from = request.key.length === 0 ? '\0' : keyOf(request.key);
     const to = request.rangeEnd.length === 0 ? null : endOf(request.rangeEnd);
     if (to !== null && from >= to) return { ok: false, reason: 'empty-watch-range' };
