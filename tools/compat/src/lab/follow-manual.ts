@@ -17,6 +17,7 @@ const PAGE_OF = {
   Scale: GUIDE,
   Backups: GUIDE,
   Upgrade: GUIDE,
+  'Roll back': GUIDE,
   Uninstall: GUIDE,
   'Reset the root password': CHART_README,
   'Switch to your own CA': CHART_README,

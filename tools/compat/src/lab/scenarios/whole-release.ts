@@ -1,13 +1,28 @@
-/** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from the last release. */
+/** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from the last release and back. */
 import { strict as assert } from 'node:assert';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { LAST_RELEASE } from '@understudy/testbed';
 import { follow, syncWithoutLookup } from '../follow-manual.js';
+import { ordinalOf } from '../kube-objects.js';
 import { RELEASED_TAG } from '../lab.js';
 import { CLUSTER_DOMAINS } from '../network.js';
-import { CHART } from '../release.js';
+import { CHART, type Release } from '../release.js';
 import * as releaseSteps from '../release-steps.js';
 import * as steps from '../steps.js';
 import type { Trial } from '../trial.js';
 import type { Scenario } from './scenario.js';
+
+const NO_VERSION_DELAY = ['extraEnv[0].name=UNDERSTUDY_CLUSTER_VERSION_DELAY', 'extraEnv[0].value=0s'];
+
+/** Resolves when no pod's log has the format of the last release any more. */
+async function raisedVersion(release: Release): Promise<void> {
+  for (const ordinal of release.pods.map(ordinalOf)) {
+    const marks = join(await release.volumeFolder(ordinal), 'data/member/wal/identity');
+    const isRaised = () => String(readdirSync(marks)) === `format-${LAST_RELEASE.version + 1}`;
+    await release.until(`pod ${ordinal} has the next format`, isRaised);
+  }
+}
 
 async function keepsStorageDefaults(trial: Trial, upgrade: () => Promise<unknown>): Promise<void> {
   const { release } = trial;
@@ -27,6 +42,20 @@ export const WHOLE_RELEASE_SCENARIOS: readonly Scenario[] = [
       await trial.startWriter();
       await keepsStorageDefaults(trial, () => follow(release, 'Upgrade'));
       await steps.loseVolume(trial, 0);
+    },
+  },
+  {
+    name: 'roll-back-to-release',
+    usesReleased: true,
+    async run(trial) {
+      const { release } = trial;
+      await release.shell(`helm install understudy ${release.lab.released?.chart} --set image.tag=${RELEASED_TAG}`);
+      await trial.startWriter();
+      await trial.step('upgrade', () => follow(release, 'Upgrade'));
+      await trial.step('rollback', () => follow(release, 'Roll back'));
+      for (const { spec } of release.pods) assert.match(spec.containers[0].image, new RegExp(`:${RELEASED_TAG}$`));
+      await trial.step('upgrade without the delay', () => release.upgrade('image.tag=next', ...NO_VERSION_DELAY));
+      await trial.step('the cluster version rises', () => raisedVersion(release));
     },
   },
   {
