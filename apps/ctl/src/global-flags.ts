@@ -1,6 +1,6 @@
 // The flags that every command takes, and the client and printer that follow from them. For a flag that is not given,
 // the environment is read: UNDERSTUDYCTL_<FLAG>, then ETCDCTL_<FLAG>, so that a shell set up for etcdctl works
-// unchanged. With a cluster folder, etcdctl's variables do not choose the server or the login.
+// unchanged. Beside a cluster folder, etcdctl's variables for the server or the login are refused: either may be meant.
 
 import { Client, type ClientOptions, type Credentials, type TlsOptions } from '@understudy/client';
 import { parseLongDuration } from '@understudy/membership';
@@ -47,8 +47,8 @@ export interface GlobalFlags {
   readonly clusterDir: string | undefined;
   /** The `machines` of `clusterDir`, once it has been read. */
   readonly machineList?: { readonly file: string; readonly hosts: readonly string[] };
-  /** The variables of etcdctl that are set, and that `clusterDir` replaces. */
-  readonly ignoredVariables: readonly string[];
+  /** The variables of etcdctl that compete with `clusterDir`. */
+  readonly competingVariables: readonly string[];
   readonly writeOut: string;
   readonly hex: boolean;
   readonly dialTimeoutMs: number;
@@ -81,11 +81,21 @@ const DEFAULT_ENDPOINT = '127.0.0.1:2379';
 /** Far above the default of a server, which refuses what is too large for it. */
 const DEFAULT_REQUEST_BYTES = 64 * 1024 * 1024;
 
-const CONNECTION_VARIABLES = [
-  ...['ENDPOINTS', 'DISCOVERY_SRV', 'DISCOVERY_SRV_NAME', 'INSECURE_DISCOVERY'],
-  ...['CACERT', 'CERT', 'KEY', 'INSECURE_TRANSPORT', 'INSECURE_SKIP_TLS_VERIFY'],
-  ...['USER', 'PASSWORD', 'AUTH_JWT_TOKEN'],
-].map((name) => `ETCDCTL_${name}`);
+/** The flags that choose the server or the login, by the names of their variables. */
+const CONNECTION_FLAGS: Readonly<Record<string, keyof RawFlags>> = {
+  ENDPOINTS: 'endpoints',
+  DISCOVERY_SRV: 'discoverySrv',
+  DISCOVERY_SRV_NAME: 'discoverySrvName',
+  INSECURE_DISCOVERY: 'insecureDiscovery',
+  CACERT: 'cacert',
+  CERT: 'cert',
+  KEY: 'key',
+  INSECURE_TRANSPORT: 'insecureTransport',
+  INSECURE_SKIP_TLS_VERIFY: 'insecureSkipTlsVerify',
+  USER: 'user',
+  PASSWORD: 'password',
+  AUTH_JWT_TOKEN: 'authJwtToken',
+};
 
 export function addGlobalFlags(program: Command): void {
   program
@@ -130,9 +140,9 @@ function endpointList(text: string, previous: string[] | undefined): string[] {
 /** The flags of this run, with environment and defaults filled in. */
 export function resolveGlobalFlags(command: Command, variables: Io['env']): GlobalFlags {
   const clusterDir = clusterDirOf(command, variables);
-  const ignored = clusterDir === undefined ? [] : CONNECTION_VARIABLES;
-  const env = { ...variables, ...Object.fromEntries(ignored.map((name) => [name, undefined])) };
   const flags: RawFlags = command.optsWithGlobals();
+  const ofEtcdctl = clusterDir === undefined ? [] : connectionVariablesInUse(flags, variables);
+  const env = { ...variables, ...Object.fromEntries(ofEtcdctl.map((name) => [name, undefined])) };
   const text = (flag: string, given: string | undefined, fallback: string): string => {
     return given ?? fromEnvironment(env, flag) ?? fallback;
   };
@@ -157,7 +167,7 @@ export function resolveGlobalFlags(command: Command, variables: Io['env']): Glob
     endpoints: given.map((endpoint) => withScheme(endpoint, tls)),
     hasEndpoints: (flags.endpoints ?? fromEnvironment(env, 'endpoints')) !== undefined,
     clusterDir,
-    ignoredVariables: ignored.filter((name) => variables[name]),
+    competingVariables: ofEtcdctl.filter((name) => variables[name]),
     writeOut: text('write-out', flags.writeOut, 'simple'),
     hex: flag('hex', flags.hex),
     dialTimeoutMs: duration('dial-timeout', flags.dialTimeout, '2s'),
@@ -182,6 +192,13 @@ export function resolveGlobalFlags(command: Command, variables: Io['env']): Glob
   };
 }
 
+/** The variables of etcdctl for the connection that no flag and no variable of our own overrides. */
+function connectionVariablesInUse(flags: RawFlags, env: Io['env']): string[] {
+  return Object.entries(CONNECTION_FLAGS)
+    .filter(([name, flag]) => (flags[flag] ?? env[`UNDERSTUDYCTL_${name}`]) === undefined)
+    .map(([name]) => `ETCDCTL_${name}`);
+}
+
 /** The server's variable counts too, so that commands work as they are in its container. */
 export function clusterDirOf(command: Command, env: Io['env']): string | undefined {
   const { clusterDir = env['UNDERSTUDYCTL_CLUSTER_DIR'] ?? env['UNDERSTUDY_CLUSTER_DIR'] } = command.optsWithGlobals<{
@@ -192,9 +209,11 @@ export function clusterDirOf(command: Command, env: Io['env']): string | undefin
 
 /** Steps that take time: the cluster folder, endpoints from DNS, and a password that a person types. */
 export async function prepareFlags(given: GlobalFlags, io: Io): Promise<GlobalFlags> {
-  const { clusterDir, ignoredVariables, discovery, debug } = given;
-  if (ignoredVariables.length > 0) {
-    lineWriter(io.stderr)(`Warning: the cluster folder is used in place of ${ignoredVariables.join(', ')}`);
+  const { clusterDir, competingVariables, discovery, debug } = given;
+  if (competingVariables.length > 0) {
+    throw badArgs(
+      `both the cluster folder and variables of etcdctl choose the connection, so nothing was done. To use the folder, run "unset ${competingVariables.join(' ')}". To use the variables, begin their names with UNDERSTUDYCTL_`,
+    );
   }
   const found = discovery.domain === '' ? undefined : await discoverEndpoints(discovery, discovery.insecure);
   const flags = clusterDir === undefined ? given : await withClusterDir(given, clusterDir, found);

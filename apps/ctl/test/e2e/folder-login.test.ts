@@ -4,9 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, TestCluster, type TestMember } from '@understudy/testbed';
-import { Command } from 'commander';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { resolveGlobalFlags } from '../../src/global-flags.js';
 import { capture } from '../capture.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'folder-login-'));
@@ -59,14 +57,21 @@ it('does not follow the member list to a URL without TLS', async () => {
   expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(`Skipped ${plain}`) });
 });
 
-it("ignores etcdctl's variables for the connection, but not its others or the tool's own", async () => {
-  const env = { ETCDCTL_USER: 'nobody:x', ETCDCTL_CERT: '/none', ETCDCTL_WRITE_OUT: 'json' };
+it.for(['ENDPOINTS', 'USER', 'CERT', 'DISCOVERY_SRV'])(
+  'refuses to choose between the folder and ETCDCTL_%s',
+  async (name) => {
+    const endpoints = name === 'ENDPOINTS' ? [] : [`--endpoints=${secure}`];
+    const { code, stderr } = await ctl([...endpoints, cacert, 'put', name, 'v'], { [`ETCDCTL_${name}`]: plain });
+    expect({ code, stderr }).toEqual({ code: 128, stderr: expect.stringContaining(`"unset ETCDCTL_${name}"`) });
+    expect(await ctl([`--endpoints=${secure}`, cacert, 'get', name])).toMatchObject({ code: 0, stdout: '' });
+  },
+);
+
+it("accepts etcdctl's variables if they are overridden, empty, or not about the connection", async () => {
+  const env = { ETCDCTL_ENDPOINTS: plain, ETCDCTL_CACERT: '/none', ETCDCTL_USER: '', ETCDCTL_WRITE_OUT: 'json' };
   expect(await ctl([cacert, 'get', 'k'], { ...env, UNDERSTUDYCTL_ENDPOINTS: secure })).toEqual({
     code: 0,
     stdout: expect.stringContaining('"header"'),
-    stderr: 'Warning: the cluster folder is used in place of ETCDCTL_CERT, ETCDCTL_USER\n',
+    stderr: '',
   });
-  const command = new Command().setOptionValue('clusterDir', folder);
-  const flags = resolveGlobalFlags(command, { ETCDCTL_ENDPOINTS: plain, ETCDCTL_DISCOVERY_SRV: 'example.invalid' });
-  expect(flags).toMatchObject({ hasEndpoints: false, discovery: { domain: '' } });
 });
