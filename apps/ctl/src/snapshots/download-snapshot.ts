@@ -9,7 +9,6 @@ import type { CommandScope, RunContext } from '../run-context.js';
 import { retyped } from '../typed-command.js';
 
 const PROGRESS_BYTES = 64 * 1024 * 1024;
-const PROBE_MS = 1000;
 
 /** Uses an endpoint that has a quorum. @throws CtlError, ClientError */
 export async function* downloadSnapshot(
@@ -52,7 +51,7 @@ async function mayLackQuorum(error: unknown, flags: GlobalFlags): Promise<boolea
   if (!(error instanceof ClientError) || !['UNAVAILABLE', 'DEADLINE_EXCEEDED'].includes(error.code)) return false;
   if (error.waitedFor !== 'connection') return true;
   // A connection also waits for its login, which needs a quorum.
-  await using anonymous = clientFor({ ...flags, user: '' }, flags.endpoints, { timeoutMs: PROBE_MS });
+  await using anonymous = clientFor({ ...flags, user: '' }, flags.endpoints, { timeoutMs: flags.dialTimeoutMs });
   const isUp = (endpoint: string) =>
     anonymous.maintenance.status(endpoint).then(
       () => true,
