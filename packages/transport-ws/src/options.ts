@@ -215,7 +215,7 @@ function authenticationOf({ authentication, secret, tls }: WsTransportOptions): 
   if (secret !== undefined) return 'secret';
   if (!tls?.cert) {
     throw invalid(
-      'peers must be authenticated: give all members the same { secret }, such as the output of "openssl rand -hex 32", or client certificates in { tls: { cert, key, ca } }. To admit any process that reaches the port, write { authentication: \'none\' }',
+      'peers must be authenticated: in the options, which are the second argument, give all members the same { secret }, such as the output of "openssl rand -hex 32", or client certificates in { tls: { cert, key, ca } }. To admit any process that reaches the port, write { authentication: \'none\' }',
     );
   }
   if ((tls.rejectUnauthorized ?? true) === true) return 'certificates';

@@ -149,7 +149,7 @@ function checkChoices({ dir, expectedCopies, autoRecover = true }: JoinOptions, 
   if (dir === undefined && peers.length > 0) {
     const temporary = `dir: '${TEMPORARY}'${autoRecover ? ', autoRecover: true' : ''}`;
     missing.push(
-      `dir is missing. To keep the data, set it to a directory of this copy's own. To accept that the data may be lost, and to continue a cluster that has run without dir, add { ${temporary} }`,
+      `dir is missing. To continue a cluster that has run without dir, add { ${temporary} }; such data is lost if all machines reboot. For a new cluster, set dir to a directory of this copy's own`,
     );
   }
   if (expectedCopies === undefined && peers.some(({ isDns }) => isDns)) {
