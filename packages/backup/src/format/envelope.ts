@@ -26,7 +26,6 @@ const FRAME_BYTES = 256 * 1024;
 const MAX_STORED_BYTES = 2 * FRAME_BYTES;
 /** zlib takes one turn of the event loop for each chunk of output, and the turns of a busy member are long. */
 const INFLATE_OPTIONS = { maxOutputLength: FRAME_BYTES, chunkSize: FRAME_BYTES + 1 };
-const inflate = promisify(inflateRaw);
 const CIPHER = 'aes-256-gcm';
 
 /** Protects the frames of one object. `nonce` differs for each. */
@@ -87,7 +86,8 @@ export async function* inflateFrames(
     return plain;
   };
   for await (const frame of frames) {
-    started.push(inflate(frame, INFLATE_OPTIONS).catch(() => null));
+    // The simulator replaces `inflateRaw` after this module has loaded.
+    started.push(promisify(inflateRaw)(frame, INFLATE_OPTIONS).catch(() => null));
     if (started.length > ahead) yield await takeOldest();
   }
   while (started.length > 0) yield await takeOldest();
