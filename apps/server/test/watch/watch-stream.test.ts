@@ -335,7 +335,9 @@ describe('a deletion whose previous values exceed the memory for events', () => 
     await waitUntil('all events', () => door.revisions.length === KEYS + 1);
     expect(door.revisions).toEqual([...Array(KEYS).fill(revision), revision + 1]);
     const answers = door.sent.filter(({ events }) => events[0]?.prevKv !== undefined);
-    expect(answers.map(({ fragment }) => fragment)).toEqual([...Array(KEYS / 2 - 1).fill(true), false]);
+    // Two events fill a fragment. One that runs out of its time slice has fewer.
+    expect(Math.max(...answers.map(({ events }) => events.length))).toBe(2);
+    expect(answers.map(({ fragment }) => fragment)).toEqual([...Array(answers.length - 1).fill(true), false]);
     await waitUntil('nothing is held', () => state.mvcc.stats().readers === 0 && memory.heldBytes === 0);
   });
 
