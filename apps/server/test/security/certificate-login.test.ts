@@ -33,6 +33,14 @@ describe.skipIf(lacks('openssl'))('a login by certificate at a standby', { tags:
     expect(await loginOutcomes(await standby({ 'client-cert-auth': undefined }), as('root'))).toEqual(SERVED);
   });
 
+  it('makes Node warn of no leak', async () => {
+    const url = await standby();
+    const warn = vi.spyOn(process, 'emitWarning');
+    onTestFinished(() => warn.mockRestore());
+    expect(await loginOutcomes(url, as('root'))).toEqual(SERVED);
+    expect(warn).not.toHaveBeenCalled();
+  });
+
   it('cannot be claimed by a header of the client, at a standby or at a voter', async () => {
     const { raw } = new X509Certificate(readFileSync(`${cluster.machines.directory}/root.crt`));
     const forged = { [CHAIN_HEADER]: `${Buffer.alloc(32).toString('base64url')}:${raw.toString('base64url')}` };

@@ -12,6 +12,9 @@ import { enableTcpKeepAlive } from '../http/tcp-keep-alive.js';
 import { onWebSocket, type UpgradeListener } from '../http/websocket-upgrades.js';
 import type { TlsCertificates } from '../tls/tls-certificates.js';
 
+/** A forwarded TLS connection has over ten listeners for its end, which Node would report as a leak. */
+const MAX_SOCKET_LISTENERS = 20;
+
 export interface ConnectionHandlers {
   /** Called for each new connection, before it is read. */
   readonly onConnection?: (socket: Socket) => void;
@@ -92,7 +95,7 @@ function protocolDetector(
   timeouts: ClientPortTimeouts,
 ): (socket: Socket) => void {
   return (socket) => {
-    open.add(socket);
+    open.add(socket.setMaxListeners(MAX_SOCKET_LISTENERS));
     handlers.onConnection?.(socket);
     socket.once('close', () => open.delete(socket));
     socket.on('error', () => socket.destroy());
