@@ -1,7 +1,7 @@
 # npm pack --pack-destination deploy/container && docker build --tag localhost/understudy deploy/container
 # The image has Node, the libraries that Node links to, and the two commands. See docs/containers.md.
 ARG NODE_IMAGE=docker.io/library/node:26-slim
-ARG VERSION=0.2.0
+ARG VERSION=0.3.0
 
 FROM ${NODE_IMAGE} AS build
 ARG VERSION
