@@ -19,6 +19,8 @@ export interface ExpectedOfReplicas {
   readonly notes: readonly string[];
   /** The backup has the first so many. */
   readonly notesInBackup: number;
+  /** Absent before version 6, in which a typed command that throws keeps its change. */
+  readonly clusterVersion?: number;
 }
 
 export interface ExpectedOfEmbedded {

@@ -11,7 +11,7 @@ const SETS = fileURLToPath(new URL('../sets', import.meta.url));
 const run = promisify(execFile);
 
 /** A kind's position determines its stored addresses, so add a new one at the end. */
-export const KINDS = ['server', 'cluster-folder', 'plain-replicas', 'typed-replicas', 'embedded'] as const;
+export const KINDS = ['server', 'cluster-folder', 'plain-replicas', 'typed-replicas', 'embedded', 'restored'] as const;
 export type Kind = (typeof KINDS)[number];
 
 /** In each archive: what the release itself answered before it was killed. */

@@ -6,6 +6,7 @@ const ALL_KEYS = { prefix: '' };
 
 export type Keys = Awaited<ReturnType<typeof readKeys>>;
 export type Contents = Awaited<ReturnType<typeof readContents>>;
+export type Deletions = Awaited<ReturnType<typeof readDeletions>>;
 export type Tables = Awaited<ReturnType<typeof readTables>>;
 
 export async function readKeys(client: Client, revision?: number) {
@@ -46,6 +47,14 @@ export async function readTables(client: Client) {
       drained,
     })),
   };
+}
+
+/** The events of large deletions. */
+export async function readDeletions(client: Client) {
+  const { events } = await client.ladder.picture();
+  return events.flatMap(({ user, deletion }) =>
+    deletion === undefined ? [] : [{ user, count: deletion.count, revision: deletion.revision }],
+  );
 }
 
 async function readHistory(client: Client, startRevision: number, lastRevision: number) {

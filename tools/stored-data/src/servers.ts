@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Client, type Credentials } from '@understudy/client';
 import { type ServerProcess, waitUntil } from '@understudy/testbed';
 import { nameOf, STANDBY } from './addresses.js';
-import type { Contents, readPolicy, Tables } from './contents.js';
+import type { Contents, Deletions, readPolicy, Tables } from './contents.js';
 import { BACKUP_URL, type Site } from './site.js';
 
 export const ROOT: Credentials = { user: 'root', password: 'the password of root' };
@@ -28,6 +28,8 @@ export interface ExpectedOfServer {
   readonly compactedRevision: number;
   readonly members: StoredState;
   readonly tables: Tables;
+  /** Absent before cluster version 6. */
+  readonly deletions?: Deletions;
   readonly snapshot: Contents;
   readonly backups: StoredState;
 }
@@ -35,6 +37,12 @@ export interface ExpectedOfServer {
 export interface ExpectedOfFolder {
   readonly compactedRevision: number;
   readonly contents: Contents;
+}
+
+export type ExpectedOfRestored = ExpectedOfFolder;
+
+export function initialCluster(site: Site, machines: readonly number[]): string {
+  return `--initial-cluster=${machines.map((machine) => `${nameOf(machine)}=${site.addresses.peerUrl(machine)}`)}`;
 }
 
 export function startMachine(site: Site, server: string, machine: number, flags: readonly string[]): ServerProcess {

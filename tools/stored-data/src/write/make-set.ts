@@ -1,15 +1,17 @@
-/** Makes the set of `LAST_RELEASE`, with that release's own programs. It keeps the archives that exist. */
+/** Makes the set of the commit that was just released, with that release's own programs. It keeps the archives that exist. */
 import assert from 'node:assert';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { homedir, hostname } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { LAST_RELEASE, type Release, releasedPackage } from '@understudy/testbed';
+import { NEWEST_CLUSTER_VERSION } from '@understudy/cluster/internal/tables';
+import { type Release, releasedPackage } from '@understudy/testbed';
 import { VOTERS } from '../addresses.js';
 import { Archive, KINDS, type Kind } from '../archives.js';
 import { Site } from '../site.js';
 import { filesWith, votersWithUnappliedEntries } from '../unapplied.js';
 import { writeFolder } from './write-folder.js';
+import { writeRestored } from './write-restored.js';
 import { writeServer } from './write-server.js';
 
 const WRITE_APP = fileURLToPath(new URL('write-app.ts', import.meta.url));
@@ -22,7 +24,10 @@ const WRITERS: Record<Kind, (site: Site, release: Release) => Promise<void>> = {
   'plain-replicas': (site, release) => writeApp(site, release, 'plain-replicas', 'cluster'),
   'typed-replicas': (site, release) => writeApp(site, release, 'typed-replicas', 'cluster'),
   embedded: (site, release) => writeApp(site, release, 'embedded', 'embedded'),
+  restored: writeRestored,
 };
+
+const WITHOUT_UNAPPLIED_ENTRIES: readonly Kind[] = ['cluster-folder', 'restored'];
 
 async function writeApp(site: Site, release: Release, kind: Kind, packageName: string): Promise<void> {
   const args = [kind, release.commit, await releasedPackage(release, packageName), site.folder];
@@ -35,7 +40,8 @@ async function makeArchive(archive: Archive, release: Release, kind: Kind): Prom
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
     await using site = await Site.create(archive);
     await WRITERS[kind](site, release);
-    if (kind !== 'cluster-folder' && votersWithUnappliedEntries(site.folder).length < VOTERS.length) continue;
+    const needsUnapplied = !WITHOUT_UNAPPLIED_ENTRIES.includes(kind);
+    if (needsUnapplied && votersWithUnappliedEntries(site.folder).length < VOTERS.length) continue;
     for (const text of [site.folder, `${homedir()}/`, JSON.stringify(hostname())]) {
       assert.deepEqual(filesWith(site.folder, text), [], `the data of ${kind} contains ${text}`);
     }
@@ -44,8 +50,10 @@ async function makeArchive(archive: Archive, release: Release, kind: Kind): Prom
   throw new Error(`in ${ATTEMPTS} attempts, a voter of ${kind} was always killed without unapplied entries`);
 }
 
+const [commit = ''] = process.argv.slice(2);
+assert.match(commit, /^[0-9a-f]{8}$/, 'give the first eight digits of the released commit');
 for (const kind of KINDS) {
-  const archive = new Archive(LAST_RELEASE.commit, kind);
-  console.log(`${archive.exists ? 'keeping' : 'making'} ${kind} of ${LAST_RELEASE.commit}`);
-  if (!archive.exists) await makeArchive(archive, LAST_RELEASE, kind);
+  const archive = new Archive(commit, kind);
+  console.log(`${archive.exists ? 'keeping' : 'making'} ${kind} of ${commit}`);
+  if (!archive.exists) await makeArchive(archive, { commit, version: NEWEST_CLUSTER_VERSION }, kind);
 }

@@ -1,6 +1,8 @@
 /** The writes that go into the data of a server. Add to them whatever a release stores in a new way. */
 import { randomBytes } from 'node:crypto';
 import { type Client, compare, op } from '@understudy/client';
+import { waitUntil } from '@understudy/testbed';
+import { readDeletions } from '../contents.js';
 import { APP } from '../servers.js';
 
 /** Over 30 years, so that no lease of a set ends. */
@@ -29,6 +31,16 @@ export async function writeKeys(client: Client, round: string): Promise<void> {
   await client.put(`leased/${round}/kept`, round, { lease: kept.id });
   await client.put(`leased/${round}/revoked`, round, { lease: revoked.id });
   await client.lease.revoke(revoked.id);
+}
+
+/** Deletes so many keys with one request that the cluster records an event. */
+export async function deleteManyKeys(client: Client): Promise<void> {
+  await client.txn({ success: Array.from({ length: 12 }, (_, number) => op.put(`many/${number}`, '')) });
+  const { revision } = (await client.delete({ prefix: 'many/' })).header;
+  await waitUntil(
+    'the deletion has its event',
+    async () => (await readDeletions(client)).at(-1)?.revision === revision,
+  );
 }
 
 /** Compacts the history so far. Resolves with the compacted revision. */

@@ -33,6 +33,7 @@ const SHORT_LOG = { snapshotEntries: 10 };
 
 type Replica = Pick<ClusterPackage.RunningReplica, 'ready' | 'stop' | 'backup'> & {
   read(query: () => null): Promise<null>;
+  status(): ClusterPackage.DetailedStatus;
 };
 
 async function startAll<One extends Replica>(machines: readonly number[], start: (machine: number) => Promise<One>) {
@@ -48,9 +49,10 @@ async function backUpAndStop(replicas: readonly [Replica, ...Replica[]]): Promis
 }
 
 /** Resolves when every voter has the last note. */
-async function expectedOf(voters: readonly Replica[]): Promise<ExpectedOfReplicas> {
+async function expectedOf(voters: readonly [Replica, ...Replica[]]): Promise<ExpectedOfReplicas> {
   await Promise.all(voters.map((voter) => voter.read(() => null)));
-  return { notes: [...SAVED_NOTES, LAST_NOTE], notesInBackup: SAVED_NOTES.length };
+  const { clusterVersion } = voters[0].status();
+  return { notes: [...SAVED_NOTES, LAST_NOTE], notesInBackup: SAVED_NOTES.length, clusterVersion };
 }
 
 async function writePlainReplicas({ startReplica }: typeof ClusterPackage): Promise<ExpectedOfReplicas> {

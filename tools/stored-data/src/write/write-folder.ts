@@ -9,9 +9,10 @@ import { addAppUser, compact, writeKeys } from './workload.js';
 export async function writeFolder(site: Site, release: Release): Promise<void> {
   const ctl = await releasedCtl(release);
   await site.run(ctl, ['init', CLUSTER_FOLDER, `--machines=${site.addresses.host(1)}`, `--backup-url=${BACKUP_URL}`]);
-  await startFromFolder(site, await releasedServer(release), nameOf(1));
-  // Up to 0.2.0, the machines bootstrap without being asked.
-  if (release.version > 5) await site.run(ctl, [`--cluster-dir=${CLUSTER_FOLDER}`, 'bootstrap']);
+  await Promise.all([
+    startFromFolder(site, await releasedServer(release), nameOf(1)),
+    site.run(ctl, [`--cluster-dir=${CLUSTER_FOLDER}`, 'bootstrap']),
+  ]);
   const client = clientOfFolder(site);
   await waitUntil('root can log in', async () => (await client.auth.status()).enabled);
   await addAppUser(client);

@@ -7,13 +7,14 @@ import { randomBytes } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import type { Client } from '@understudy/client';
 import { type Release, releasedCtl, releasedServer, waitUntil } from '@understudy/testbed';
-import { nameOf, STANDBY, VOTERS } from '../addresses.js';
-import { readContents, readPolicy, readTables } from '../contents.js';
+import { STANDBY, VOTERS } from '../addresses.js';
+import { readContents, readDeletions, readPolicy, readTables } from '../contents.js';
 import {
   BACKUP_FLAGS,
   BACKUP_KEY_FILE,
   clientOf,
   type ExpectedOfServer,
+  initialCluster,
   loginFlags,
   ROOT,
   SNAPSHOT_FILE,
@@ -24,7 +25,7 @@ import {
 } from '../servers.js';
 import type { Site } from '../site.js';
 import { lastWordsOf } from '../unapplied.js';
-import { addAppUser, changeAccess, compact, writeKeys } from './workload.js';
+import { addAppUser, changeAccess, compact, deleteManyKeys, writeKeys } from './workload.js';
 
 const SHORT_LOG = ['--snapshot-count=20', '--snapshot-catchup-entries=5'];
 
@@ -33,8 +34,7 @@ export async function writeServer(site: Site, release: Release): Promise<void> {
   const ctlScript = await releasedCtl(release);
   const ctl = (...args: string[]) => site.run(ctlScript, [...loginFlags(site), ...args]);
   await writeFile(site.path(BACKUP_KEY_FILE), `${randomBytes(32).toString('hex')}\n`);
-  const initial = VOTERS.map((machine) => `${nameOf(machine)}=${site.addresses.peerUrl(machine)}`);
-  const flags = [`--initial-cluster=${initial}`, '--strict-reconfig-check=false', ...BACKUP_FLAGS];
+  const flags = [initialCluster(site, VOTERS), '--strict-reconfig-check=false', ...BACKUP_FLAGS];
 
   const members = await startMembers(site, server, VOTERS, (machine) =>
     machine === 1 ? [...flags, ...SHORT_LOG] : flags,
@@ -66,6 +66,7 @@ export async function writeServer(site: Site, release: Release): Promise<void> {
     await changeAccess(client, round);
     await client.ladder.setPolicy({ removeDelay });
     await writeKeys(client, round);
+    await deleteManyKeys(client);
   };
   await writeRound('in-the-snapshot', '1h');
   await ctl('snapshot', 'save', SNAPSHOT_FILE);
@@ -77,14 +78,26 @@ export async function writeServer(site: Site, release: Release): Promise<void> {
 
   // A clean stop saves the state. Without the backup flags, the chain ends here.
   await Promise.all(members.map((member) => member.stop()));
+  await raiseSpaceAlarm(site, server, client);
   await startMembers(site, server, [1, 2], () => []);
   const tables = await waitUntil('the leader answers', () => readTables(client));
   await writeRound('in-the-logs', '3h');
   await client.put(lastWordsOf(1), lastWordsOf(2));
   const last = await readState();
+  const deletions = await readDeletions(client);
   await site.killAll();
-  const expected = { clusterVersion: release.version, compactedRevision, members: last, tables, snapshot, backups };
-  await site.writeExpected(expected satisfies ExpectedOfServer);
+  const expected = { compactedRevision, members: last, tables, deletions, snapshot, backups };
+  await site.writeExpected({ clusterVersion: release.version, ...expected } satisfies ExpectedOfServer);
+}
+
+/** The leader clears the alarm at the next start, which has the default quota. A member is healthy only after that. */
+async function raiseSpaceAlarm(site: Site, server: string, client: Client): Promise<void> {
+  const members = [1, 2].map((machine) => startMachine(site, server, machine, ['--quota-backend-bytes=1000']));
+  await waitUntil('a member has raised the alarm', async () => {
+    await client.put('too large', Buffer.alloc(10_000)).catch(() => undefined);
+    return (await client.maintenance.alarms()).alarms.length > 0;
+  });
+  await Promise.all(members.map((member) => member.stop()));
 }
 
 async function awaitVersion(client: Client, version: number): Promise<void> {
@@ -97,14 +110,10 @@ async function addAndRemoveLearner(site: Site, server: string, client: Client): 
   const name = 'former-learner';
   const peerUrl = site.addresses.peerUrl(STANDBY);
   await client.cluster.memberAdd({ peerUrls: [peerUrl], isLearner: true });
-  const initial = [
-    ...VOTERS.map((machine) => `${nameOf(machine)}=${site.addresses.peerUrl(machine)}`),
-    `${name}=${peerUrl}`,
-  ];
   const flags = [
     `--name=${name}`,
     `--data-dir=${name}`,
-    `--initial-cluster=${initial}`,
+    `${initialCluster(site, VOTERS)},${name}=${peerUrl}`,
     '--initial-cluster-state=existing',
   ];
   const learner = startMachine(site, server, STANDBY, flags);

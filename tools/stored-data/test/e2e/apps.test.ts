@@ -51,6 +51,11 @@ function restoreOptions(site: Site): Options {
   return { peers: [site.addresses.peerUrl(RESTORED)], restoreFrom: site.path(REPLICA_BACKUP_FILE) };
 }
 
+/** The stored command that throws has kept its change only before version 6. */
+function keptRefusals({ clusterVersion }: ExpectedOfReplicas): number {
+  return clusterVersion === undefined ? 1 : 0;
+}
+
 function typedState(notes: readonly string[], refusals: number, laterFields = {}) {
   return {
     notes: new Map(notes.map((note) => [note, typedNote(note)])),
@@ -99,30 +104,33 @@ describe.skipIf(await lacksAddresses(PEER_PORT))('an app', () => {
   describe('with a typed state', () => {
     const archives = archivesOf('typed-replicas', '8ff52d69');
 
-    it.for(archives)('opens the replicas of $commit with all members, and adds a nested field', async (archive) => {
+    it.for(archives)('opens the replicas of $commit with all members, and undoes a new throw', async (archive) => {
       const site = await openSite(archive);
-      const { notes } = await site.readExpected<ExpectedOfReplicas>();
+      const expected = await site.readExpected<ExpectedOfReplicas>();
+      const { notes } = expected;
+      const refusals = keptRefusals(expected);
       expect(votersWithUnappliedEntries(site.folder)).toEqual(VOTERS);
-      const laterFields = { weekly: 50 };
+      // Before version 6, an edit of `initial` adds a nested field.
+      const laterFields = expected.clusterVersion === undefined ? { weekly: 50 } : {};
       const voters = await Promise.all(VOTERS.map((machine) => startTyped(site, machine, NO_DELAY, laterFields)));
       // The field `trial` stays away, since a command has deleted it.
       for (const voter of voters)
-        await expect.poll(() => voter.read(structuredClone)).toEqual(typedState(notes, 1, laterFields));
+        await expect.poll(() => voter.read(structuredClone)).toEqual(typedState(notes, refusals, laterFields));
       await expectNewestVersion(voters);
       expect(await voters[0]?.propose('add', typedNote('new'))).toBe(notes.length + 1);
-      // The stored entry of this command has kept its change, and a new one is undone.
       await expect(voters[0]?.propose('refuse')).rejects.toMatchObject({ code: 'refused' });
-      expect(await voters[0]?.read(({ refusals }) => refusals)).toBe(1);
+      expect(await voters[0]?.read((state) => state.refusals)).toBe(refusals);
     });
 
     it.for(archives)('opens the replicas of $commit with one member missing, and knows their ids', async (archive) => {
       const site = await openSite(archive);
-      const { notes } = await site.readExpected<ExpectedOfReplicas>();
+      const expected = await site.readExpected<ExpectedOfReplicas>();
+      const { notes } = expected;
       const voters = await Promise.all(WITHOUT_N1.map((machine) => startTyped(site, machine)));
       for (const voter of voters) {
         for (const [at, id] of notes.entries())
           expect(await voter.propose('add', typedNote('repeated'), { id })).toBe(at + 1);
-        expect(await voter.read(structuredClone)).toEqual(typedState(notes, 1));
+        expect(await voter.read(structuredClone)).toEqual(typedState(notes, keptRefusals(expected)));
         expect(voter.status().version).toBe(TYPED_VERSION);
       }
       expect(await voters[0]?.propose('add', typedNote('new'))).toBe(notes.length + 1);

@@ -4,7 +4,7 @@ import { SERVER_BIN, waitUntil } from '@understudy/testbed';
 import { expect } from 'vitest';
 import { nameOf } from '../../src/addresses.js';
 import type { Archive } from '../../src/archives.js';
-import { readContents, readPolicy, readTables } from '../../src/contents.js';
+import { readContents, readDeletions, readPolicy, readTables } from '../../src/contents.js';
 import { APP, clientOf, type ExpectedOfServer, ROOT, type StoredState, startMembers } from '../../src/servers.js';
 import type { Site } from '../../src/site.js';
 import { openSite } from './open-site.js';
@@ -20,6 +20,7 @@ export async function expectToOpenWithoutN1(archive: Archive): Promise<void> {
   await makeLeader(site, 2, 3);
   for (const machine of [2, 3]) await expectState(site, machine, expected.members);
   expect(await readTables(client)).toEqual(expected.tables);
+  expect(await readDeletions(client)).toEqual(expected.deletions ?? []);
   await expectWrites(clientOf(site, 3, APP), expected.members.contents.revision);
   expect(await clusterVersion(client)).toBe(expected.clusterVersion);
 }

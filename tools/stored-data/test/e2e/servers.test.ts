@@ -14,6 +14,7 @@ import {
   clientOf,
   clientOfFolder,
   type ExpectedOfFolder,
+  type ExpectedOfRestored,
   type ExpectedOfServer,
   FOLDER_PORTS,
   loginFlags,
@@ -98,6 +99,18 @@ describe.skipIf(await lacksAddresses(CLIENT_PORT, PEER_PORT))('the servers', () 
     await expectState(site, RESTORED, backups);
     await expectWrites(clientOf(site, RESTORED, APP), backups.contents.revision);
   });
+
+  it.for(archivesOf('restored', 'e06a4fd6'))(
+    'of $commit keep the revision that a restore has raised',
+    async (archive) => {
+      const site = await openSite(archive);
+      const { compactedRevision, contents } = await site.readExpected<ExpectedOfRestored>();
+      await startMembers(site, SERVER_BIN, [2, 3], () => []);
+      for (const machine of [2, 3])
+        expect(await readContents(clientOf(site, machine), compactedRevision)).toEqual(contents);
+      expect((await clientOf(site, 3).put('new', '')).header.revision).toBe(contents.revision + 1);
+    },
+  );
 });
 
 describe.skipIf(await lacksAddresses(...Object.values(FOLDER_PORTS)))('a cluster folder', () => {
