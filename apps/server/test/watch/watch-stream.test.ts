@@ -5,7 +5,7 @@ import { PutRequest, WatchRequest, type WatchResponse } from '@understudy/protoc
 import { ServiceTableBuilder, StreamedList, type StreamHandler, type StreamSink } from '@understudy/rpc-server';
 import { type Command, commands, encodeEntry, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { waitUntil } from '@understudy/testbed';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Access } from '../../src/auth/access.js';
 import type { Member } from '../../src/member/member.js';
 import { MemberCounts } from '../../src/telemetry/member-counts.js';
@@ -331,13 +331,14 @@ describe('a deletion whose previous values exceed the memory for events', () => 
   }
 
   it('is sent in fragments, before the next revision', async () => {
+    // A fragment would also end with its time slice.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    onTestFinished(() => clock.mockRestore());
     watchDeletion(true);
     await waitUntil('all events', () => door.revisions.length === KEYS + 1);
     expect(door.revisions).toEqual([...Array(KEYS).fill(revision), revision + 1]);
     const answers = door.sent.filter(({ events }) => events[0]?.prevKv !== undefined);
-    // Two events fill a fragment. One that runs out of its time slice has fewer.
-    expect(Math.max(...answers.map(({ events }) => events.length))).toBe(2);
-    expect(answers.map(({ fragment }) => fragment)).toEqual([...Array(answers.length - 1).fill(true), false]);
+    expect(answers.map(({ fragment }) => fragment)).toEqual([...Array(KEYS / 2 - 1).fill(true), false]);
     await waitUntil('nothing is held', () => state.mvcc.stats().readers === 0 && memory.heldBytes === 0);
   });
 
