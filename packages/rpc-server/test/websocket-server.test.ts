@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { ClientSession, type RpcError, SUBPROTOCOL, WatchResponse, WatchService } from '@understudy/protocol';
 import pino from 'pino';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import type { StreamHandler, StreamSink } from '../src/calls/service-table.js';
 import { HostGuard } from '../src/http/host-guard.js';
@@ -137,6 +137,21 @@ describe.each(WAYS)('at a %s port, a WebSocket client', (way) => {
     const closed = once(client, 'close');
     vi.advanceTimersByTime(10_000);
     await closed;
+  });
+
+  it('is pinged in a later turn of the event loop if the pings of others have used the time', async () => {
+    const other = new WebSocket(client.url, SUBPROTOCOL);
+    onTestFinished(() => other.terminate());
+    await once(other, 'open');
+    const pinged = Promise.all([once(client, 'ping'), once(other, 'ping')]);
+    using ping = vi.spyOn(WebSocket.prototype, 'ping');
+    const beganMs = performance.now();
+    {
+      using _clock = vi.spyOn(performance, 'now').mockImplementation(() => beganMs + 100 * ping.mock.calls.length);
+      vi.advanceTimersByTime(10_000);
+    }
+    expect(ping).toHaveBeenCalledTimes(1);
+    await pinged;
   });
 
   it('that breaks the protocol is disconnected, and its address and the reason are logged', async () => {

@@ -14,6 +14,7 @@ import {
   type SessionTransport,
   SUBPROTOCOL,
 } from '@understudy/protocol';
+import { runInBackground } from '@understudy/protocol/internal';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { AbuseLog, addressOf } from '../calls/abuse-log.js';
 import type { Logger } from '../calls/logger.js';
@@ -191,19 +192,27 @@ export class WebSocketRpcServer {
     };
   }
 
+  /** Each ping is a system call, and thousands in one turn would delay a heartbeat. */
   #pingAll(): void {
-    for (const connection of this.#connections) {
-      // A ping behind unread data would prove nothing: then TCP detects whether the client is still there.
-      // Neither can an answer be read while the connection waits for memory.
-      if (connection.socket.bufferedAmount > 0 || connection.intake.isWaiting) {
-        connection.silentPings = 0;
-      } else if (connection.silentPings < MAX_SILENT_PINGS) {
-        connection.silentPings += 1;
-        connection.socket.ping();
-      } else {
-        connection.socket.terminate();
-      }
-    }
+    const connections = this.#connections.values();
+    void runInBackground(() => {
+      const { done, value } = connections.next();
+      if (!done) pingOrDisconnect(value);
+      return !done;
+    });
+  }
+}
+
+function pingOrDisconnect(connection: Connection): void {
+  // A ping behind unread data would prove nothing: then TCP detects whether the client is still there.
+  // Neither can an answer be read while the connection waits for memory.
+  if (connection.socket.bufferedAmount > 0 || connection.intake.isWaiting) {
+    connection.silentPings = 0;
+  } else if (connection.silentPings < MAX_SILENT_PINGS) {
+    connection.silentPings += 1;
+    connection.socket.ping();
+  } else {
+    connection.socket.terminate();
   }
 }
 
