@@ -105,10 +105,11 @@ export class Image {
       `for name in ${BORROWED.join(' ')}; do ! file=$(command -v $name) || cp "$file" "$1"; done`,
       join(local, 'bin'),
     );
+    // Debian's timers write files at midnight, which a test would take for changes by the product.
     const script = `
       ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
       useradd --uid ${ADMIN_ID} admin; printf 'Defaults !fqdn\\nadmin ALL=(ALL) NOPASSWD: ALL\\n' > /etc/sudoers.d/admin
-      systemctl mask console-getty; cd /srv; ${install}`;
+      systemctl mask console-getty timers.target; cd /srv; ${install}`;
     try {
       await run('exec "$@"', ...nspawn(disk, base, ['--private-network', '--pipe', 'sh', '-ec', script]));
     } finally {
