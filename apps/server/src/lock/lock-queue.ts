@@ -22,6 +22,7 @@ import {
 } from '@understudy/protocol';
 import { runFirstStep } from '@understudy/protocol/internal';
 import { type Call, startDeadline } from '@understudy/rpc-server';
+import { withinDeadline } from '../dispatch/within-deadline.js';
 import { isOwnStop } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { keyOf, prefixOf } from './queue-front.js';
@@ -67,13 +68,24 @@ export class LockQueue {
    * @param value null to keep what is in the key
    */
   async join(name: Uint8Array, lease: bigint, value: Uint8Array | null, call: Call): Promise<QueueEntry> {
-    const { txn } = this.#deps;
     keepQueueUser(call, name);
     const held = lease === 0n ? await this.#ownLease(call) : lease;
-    const key = Buffer.concat([name, Buffer.from(`/${held.toString(16)}`)]);
-    const put = PutRequest.create({ key, value: value ?? NO_BYTES, lease: held, prevKv: true });
+    // The write may be applied after the caller's deadline, and only its result tells whether it has created the key.
+    const timeoutMs = call.timeoutMs === undefined ? undefined : call.timeoutMs + ELECTION_WAIT_MS;
+    const written = this.#writeKey(name, held, value, { identity: call.identity, timeoutMs, raw: null });
+    try {
+      return await withinDeadline(written, call);
+    } catch (error) {
+      void this.#undoLateWrite(name, written, call);
+      throw error;
+    }
+  }
+
+  async #writeKey(name: Uint8Array, lease: bigint, value: Uint8Array | null, call: Call): Promise<QueueEntry> {
+    const key = Buffer.concat([name, Buffer.from(`/${lease.toString(16)}`)]);
+    const put = PutRequest.create({ key, value: value ?? NO_BYTES, lease, prevKv: true });
     const putAgain = PutRequest.create({ key, ignoreValue: true, ignoreLease: true, prevKv: true });
-    const answer = await txn(
+    const answer = await this.#deps.txn(
       TxnRequest.create({
         compare: value === null ? [createRevisionIs(key, 0)] : [],
         success: [{ requestPut: put }],
@@ -81,11 +93,20 @@ export class LockQueue {
         // this branch does not run.
         failure: [{ requestPut: putAgain }, { requestRange: RangeRequest.create({ ...prefixOf(name), limit: 1 }) }],
       }),
-      { ...named(call), raw: null },
+      call,
     );
     const writtenAt = answer.header?.revision ?? 0;
     const found = answer.responses[0]?.responsePut?.prevKv;
-    return { key, lease: held, revision: found?.createRevision ?? writtenAt, writtenAt, isNew: found === undefined };
+    return { key, lease, revision: found?.createRevision ?? writtenAt, writtenAt, isNew: found === undefined };
+  }
+
+  /** A key that the write has not created stays, since the caller may have repeated its call. Never rejects. */
+  async #undoLateWrite(name: Uint8Array, written: Promise<QueueEntry>, call: Call): Promise<void> {
+    const place = await written.catch(() => null);
+    if (place?.isNew !== true) return;
+    const view = this.#deps.views.open(name);
+    await this.#giveUp(view, place, call);
+    view.close();
   }
 
   /** Waits for this entry's turn. If that never comes, the caller leaves the queue, since it no longer waits. */

@@ -11,7 +11,8 @@ import {
 } from '@understudy/protocol';
 import { RaftNodeError } from '@understudy/raft-node';
 import { waitUntil } from '@understudy/testbed';
-import { afterEach, describe, expect, it } from 'vitest';
+import { withTimeout } from '@understudy/waiting';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { LockQueue } from '../../src/lock/lock-queue.js';
 import { QueueViews } from '../../src/lock/queue-view.js';
 import { fromRaft } from '../../src/member/errors.js';
@@ -61,15 +62,59 @@ async function impatient(id: string, failure: () => RpcStatus | undefined): Prom
     grant: () => expect.fail('the caller brings a lease'),
     timeToLive: () => expect.fail('it is not its turn'),
   });
-  const context = { raw: null, timeoutMs: 300 };
-  const place = await queue.join(Buffer.from('l'), BigInt(id), null, context);
+  const place = await queue.join(Buffer.from('l'), BigInt(id), null, { raw: null, timeoutMs: undefined });
   return async () => {
-    const gone = { code: StatusCode.DEADLINE_EXCEEDED };
-    await expect(queue.turn(Buffer.from('l'), place, context)).rejects.toMatchObject(gone);
+    const turn = queue.turn(Buffer.from('l'), place, { raw: null, timeoutMs: 300 });
+    await expect(turn).rejects.toMatchObject({ code: StatusCode.DEADLINE_EXCEEDED });
+  };
+}
+
+/**
+ * Asks for the lock with a deadline that passes before the key is written, as on a slow disk. Resolves when the call has
+ * failed. The returned function lets the write go on, and resolves when it is applied.
+ */
+async function askOnSlowDisk(id: string): Promise<() => Promise<unknown>> {
+  const { dispatcher, member } = lone.services;
+  const propose = member.node.propose.bind(member.node);
+  const disk = Promise.withResolvers<void>();
+  const applied = Promise.withResolvers<unknown>();
+  vi.spyOn(member.node, 'propose').mockImplementationOnce((data, options) => {
+    const result = disk.promise.then(() => propose(data, { ...options, timeoutMs: undefined }));
+    applied.resolve(result);
+    return withTimeout(result, options?.timeoutMs, () => {
+      throw new RaftNodeError('timeout', 'the disk is slow');
+    });
+  });
+  const request = LockRequest.create({ name: Buffer.from('l'), lease: BigInt(id) });
+  const answer = dispatcher.unary(LockService.methods.lock, request, { raw: null, timeoutMs: 50 });
+  await expect(answer).rejects.toMatchObject({ code: StatusCode.DEADLINE_EXCEEDED });
+  return () => {
+    disk.resolve();
+    return applied.promise;
   };
 }
 
 describe('a lock', () => {
+  it('is not held by a call whose key is written after its deadline', async () => {
+    lone = await startLoneServer();
+    const [a, b] = [await lease(), await lease()];
+    const write = await askOnSlowDisk(a);
+    await write();
+    expect(textOf((await call('lock/lock', { name, lease: b }))['key'])).toBe(`l/${hex(b)}`);
+  });
+
+  it('stays with a repeated call if the key of the first is written after its deadline', async () => {
+    lone = await startLoneServer();
+    const [a, b] = [await lease(), await lease()];
+    const { key } = await call('lock/lock', { name, lease: a });
+    const write = await askOnSlowDisk(b);
+    const repeated = call('lock/lock', { name, lease: b });
+    await waitUntil('the repeated call is in line', async () => (await line()).length === 2);
+    await write();
+    await call('lock/unlock', { key });
+    expect(textOf((await repeated)['key'])).toBe(`l/${hex(b)}`);
+  });
+
   it('stays with its owner if the same lease asks again, and gives up before the answer', async () => {
     lone = await startLoneServer();
     const id = await lease();
