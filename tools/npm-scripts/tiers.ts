@@ -22,6 +22,8 @@ const LACKING = join(RESULTS, 'lacking.txt');
 const UNEXPECTED_SKIPS = join(RESULTS, 'unexpected-skips.txt');
 /** For the nightly workflow. */
 const RETRIED = join(RESULTS, 'retried.txt');
+/** For each step. */
+const MAX_LISTED_FAILURES = 10;
 
 interface TierRun {
   readonly steps: readonly StepResult[];
@@ -123,9 +125,11 @@ function commandOf({ command }: Tier, args: readonly string[]): string {
 
 function printSteps(steps: readonly StepResult[]): void {
   console.log('');
-  for (const { name, ok, durationMs, retried } of steps) {
+  for (const { name, ok, durationMs, failures, retried } of steps) {
     console.log(`${ok ? '✔' : '✘'} ${name} (${formatDuration(durationMs)})`);
     for (const test of retried) console.log(`  retried after a timeout: ${test}`);
+    for (const failure of failures.slice(0, MAX_LISTED_FAILURES)) console.log(`  failed: ${failure}`);
+    if (failures.length > MAX_LISTED_FAILURES) console.log(`  and ${failures.length - MAX_LISTED_FAILURES} more`);
   }
   const lacking = existsSync(LACKING) ? readFileSync(LACKING, 'utf8').trim().split('\n') : [];
   for (const line of [...new Set(lacking)].sort()) console.log(`skipped: ${line}`);

@@ -13,6 +13,7 @@ import { toolCommand } from './tool-command.mjs';
 
 const REPORTER = fileURLToPath(new URL('run-reporter.ts', import.meta.url));
 const PROGRESS_REPORTER = fileURLToPath(new URL('progress-reporter.ts', import.meta.url));
+const MAX_MESSAGE_LENGTH = 300;
 
 export interface Step {
   readonly name: string;
@@ -34,6 +35,8 @@ export interface StepResult extends Counts {
   readonly name: string;
   readonly ok: boolean;
   readonly durationMs: number;
+  /** For each failed test: its name, and the beginning of its first error. */
+  readonly failures: readonly string[];
   /** Tests that timed out and were run once more. */
   readonly retried: readonly string[];
   /** Skipped tests that `allowed-skips.ts` does not list. */
@@ -59,7 +62,13 @@ export async function runStep(step: Step, place: StepPlace): Promise<StepResult>
   const durationMs = Date.now() - startedAt;
   const failed = Math.max(ok ? 0 : 1, counts.failed);
   const unexpectedSkips = files.flatMap(({ skips }) => skips).filter((skip) => !isAllowedSkip(skip));
-  return { name: step.name, ok, durationMs, ...counts, failed, retried, unexpectedSkips };
+  const failures = files.flatMap((file) => file.failures).map(describeFailure);
+  return { name: step.name, ok, durationMs, ...counts, failed, failures, retried, unexpectedSkips };
+}
+
+function describeFailure({ name, errors }: FileReport['failures'][number]): string {
+  const message = errors[0]?.message ?? 'no error is reported';
+  return `${name}: ${message.replaceAll(/\s+/g, ' ').slice(0, MAX_MESSAGE_LENGTH)}`;
 }
 
 interface TestsRun {

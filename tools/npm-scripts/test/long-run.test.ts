@@ -9,7 +9,15 @@ import { PartResults } from '../src/part-results.js';
 import type { StepResult } from '../src/tier-step.js';
 
 const COUNTS = { passed: 2, failed: 0, skipped: 0, deferred: 0 };
-const PASSED: StepResult = { name: 'step', ok: true, durationMs: 45_000, retried: [], unexpectedSkips: [], ...COUNTS };
+const PASSED: StepResult = {
+  name: 'step',
+  ok: true,
+  durationMs: 45_000,
+  failures: [],
+  retried: [],
+  unexpectedSkips: [],
+  ...COUNTS,
+};
 
 let folder: string;
 beforeEach(() => {

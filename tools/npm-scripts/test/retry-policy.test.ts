@@ -91,6 +91,7 @@ it('only the file that timed out is retried, and the result names its test', asy
     failed: 0,
     skipped: 1,
     deferred: 1,
+    failures: [],
     unexpectedSkips: ['other.test.js > skipped'],
     retried: ['wait.test.js > test'],
   });
@@ -99,6 +100,11 @@ it('only the file that timed out is retried, and the result names its test', asy
 it('a second timeout is final', async () => {
   const result = await run({ wait: `it('test', async () => { ${WAIT} })` });
   expect(result).toMatchObject({ ok: false, failed: 1, retried: ['wait.test.js > test'] });
+});
+
+it('the result has one line for each failed test, with its error', async () => {
+  const { failures } = await run({ broken: once(`throw new Error('no leader:\\n  n1 is down')`) });
+  expect(failures).toEqual(['broken.test.js > test: no leader: n1 is down']);
 });
 
 it('a timeout of a unit test is final', async () => {
