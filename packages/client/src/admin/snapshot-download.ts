@@ -159,8 +159,10 @@ async function connect(dispatcher: Dispatcher, timeoutMs: number, options: Snaps
   } catch (error) {
     if (signal?.aborted === true) throw cancelled(undefined);
     if (!limit.signal.aborted) throw error;
-    const text = `no connection within ${ms} ms`;
-    throw new ClientError('DEADLINE_EXCEEDED', text, { outcome: 'not-applied', retryable: true, endpoint });
+    const cause = dispatcher.whyNotConnected(endpoint);
+    const text = `no connection within ${ms} ms${cause === undefined ? '' : `: ${cause.message}`}`;
+    const details = { outcome: 'not-applied', retryable: true, endpoint, waitedFor: 'connection', cause } as const;
+    throw new ClientError('DEADLINE_EXCEEDED', text, details);
   } finally {
     limit.end();
   }

@@ -220,6 +220,11 @@ export class Dispatcher implements CallOwner {
     return await this.streams.wait(route, signal);
   }
 
+  /** Why this endpoint has no connection, or why none has; undefined if that is not known. */
+  whyNotConnected(endpoint: string | undefined): Error | undefined {
+    return this.pool.whyNot(endpoint);
+  }
+
   /** The name of an endpoint whose connection leads to this member; undefined if there is none. */
   endpointOf(memberId: number): string | undefined {
     return this.pool.connectedTo(memberId)?.endpoint.name;
