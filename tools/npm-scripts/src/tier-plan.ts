@@ -37,10 +37,11 @@ const UNIT = '--project=!e2e';
 const E2E = '--project=e2e';
 const NOT_SLOW = '--tagsFilter=!slow';
 
-// There are more workers than cores: some unit tests wait for a while, and end-to-end tests wait more than they work.
+// There are more workers than cores, since tests also wait. The slow end-to-end files keep two cores busy with three
+// workers. More workers would only slow each server down, until members miss their heartbeats.
 const UNIT_AND_E2E = [
   vitest('unit tests', 'default', UNIT, '--maxWorkers=3'),
-  vitest('end-to-end tests', 'default', E2E, '--maxWorkers=5'),
+  vitest('end-to-end tests', 'default', E2E, '--maxWorkers=3'),
 ];
 const QUICK = [
   ...CHECKS,
