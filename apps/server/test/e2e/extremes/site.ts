@@ -8,7 +8,7 @@ import { type Authority, TestCluster, type TestClusterOptions, waitUntil } from 
 import { CONTAINER_MIB, Container, type Usage } from './container.js';
 import { Data, inParallel, keyOf, LARGE_VALUE, SCRATCH } from './data.js';
 import type { Draw, Shape } from './shapes.js';
-import { type Connection, dial, type Ending, WAYS, type Way } from './ways.js';
+import { type Connection, dial, type Ending, hasHalfClosed, WAYS, type Way } from './ways.js';
 
 /** Half of the default election timeout. */
 const MAX_TURN_MS = 500;
@@ -168,6 +168,7 @@ export class Site {
     leave.abort();
     for (const connection of connections) connection.close();
     const endings = await Promise.all(calls);
+    await waitUntil('the server has closed the connections', async () => !(await hasHalfClosed(port)), PATIENCE_MS);
     const mayWrite = method.kind === 'unary' && !isReadOnlyCall(method, first[0] as object);
     const unrefused = mayWrite ? endings.filter(({ outcome }) => outcome !== 'refused').length : 0;
     // A waiter's key is deleted again.

@@ -1,5 +1,6 @@
 /** Connections for floods, on each transport. They encode a request once, discard the answers, and never retry. */
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { Agent, request as httpRequest } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
@@ -35,6 +36,7 @@ export interface Connection {
 const OK: Ending = { outcome: 'ok', text: 'ok' };
 const CUT: Ending = { outcome: 'unknown', text: 'the connection ended' };
 const REFUSING_CODES: ReadonlySet<number> = new Set([StatusCode.INVALID_ARGUMENT, StatusCode.RESOURCE_EXHAUSTED]);
+const FIN_WAIT_STATES = ['04', '05'];
 
 function failure(code: number, text: string): Ending {
   return { outcome: REFUSING_CODES.has(code) || text === MEMORY_REFUSAL.text ? 'refused' : 'unknown', text };
@@ -72,6 +74,16 @@ export async function dial(
   await once(socket, secureContext ? 'secureConnect' : 'connect');
   socket.on('error', () => undefined);
   return { grpc: overGrpc, json: overJson, websocket: overWebSocket }[way](socket, url, stalls);
+}
+
+/**
+ * Whether a client has closed a connection to this port, and the server has not. Its requests may still arrive: if the
+ * server's backlog was full, the system delivers them seconds later.
+ */
+export async function hasHalfClosed(port: number): Promise<boolean> {
+  const sockets = (await readFile('/proc/net/tcp', 'latin1')).split('\n').map((line) => line.trim().split(/\s+/));
+  const address = `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+  return sockets.some(([, , remote, state = '']) => remote === address && FIN_WAIT_STATES.includes(state));
 }
 
 function overGrpc(socket: Socket, url: string, stalls: boolean): Connection {
