@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { NEWEST_CLUSTER_VERSION } from '@understudy/cluster/internal/tables';
-import { SERVER_BIN } from '@understudy/testbed';
+import { SERVER_BIN, type ServerProcess } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import { CLIENT_PORT, lacksAddresses, nameOf, PEER_PORT, VOTERS } from '../../src/addresses.js';
 import { archivesOf } from '../../src/archives.js';
@@ -51,10 +51,11 @@ async function restore(site: Site, command: readonly string[]): Promise<void> {
 }
 
 /** The new backups fit the stored ones, and begin no other timeline. */
-async function expectBackupsToContinue(site: Site): Promise<void> {
+async function expectBackupsToContinue(site: Site, members: readonly ServerProcess[]): Promise<void> {
   await site.run(CTL_BIN, [...loginFlags(site), 'backup', 'now', '--changes-only']);
   await site.run(CTL_BIN, ['backup', 'verify', ...BACKUP_FLAGS]);
-  expect(readdirSync(site.path('backups', 'timelines'))).toHaveLength(1);
+  const logs = members.map(({ output }) => output).join('\n');
+  expect(readdirSync(site.path('backups', 'timelines')), logs).toHaveLength(1);
 }
 
 describe.skipIf(await lacksAddresses(CLIENT_PORT, PEER_PORT))('the servers', () => {
@@ -63,7 +64,7 @@ describe.skipIf(await lacksAddresses(CLIENT_PORT, PEER_PORT))('the servers', () 
     const expected = await site.readExpected<ExpectedOfServer>();
     expect(votersWithUnappliedEntries(site.folder)).toEqual(VOTERS);
     const hasBackups = expected.clusterVersion >= BACKUPS_SINCE_VERSION;
-    await startMembers(site, SERVER_BIN, VOTERS, () => [NO_DELAY, ...(hasBackups ? BACKUP_FLAGS : [])]);
+    const members = await startMembers(site, SERVER_BIN, VOTERS, () => [NO_DELAY, ...(hasBackups ? BACKUP_FLAGS : [])]);
     const client = clientOf(site, 1, ROOT);
     for (const machine of VOTERS) await expectState(site, machine, expected.members);
     await startStandby(site, SERVER_BIN, client);
@@ -77,7 +78,7 @@ describe.skipIf(await lacksAddresses(CLIENT_PORT, PEER_PORT))('the servers', () 
     }
     await expectWrites(clientOf(site, 3, APP), expected.members.contents.revision + 1);
     expect((await client.maintenance.alarms()).alarms).toEqual([]);
-    if (hasBackups) await expectBackupsToContinue(site);
+    if (hasBackups) await expectBackupsToContinue(site, members);
   });
 
   it.for(archivesOf('server'))('of $commit open with one member missing, and keep the cluster version', (archive) =>
