@@ -5,7 +5,6 @@
  * also pass its check by a roll call. The others only mark a member, and the executor makes the roll call for each step.
  */
 
-import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import {
   type CheckOptions,
@@ -64,6 +63,8 @@ export interface MemberCommandsDeps {
 export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   readonly #deps: MemberCommandsDeps;
   readonly #options: CheckOptions;
+  /** All commands share it, since removing a listener takes time linear in their number. */
+  #nextChange: Promise<void> | null = null;
 
   constructor(deps: MemberCommandsDeps) {
     this.#deps = deps;
@@ -181,12 +182,10 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
    * its own term.
    */
   async #attempt(call: Call, command: () => Promise<void>): Promise<void> {
-    const { node } = this.#deps.member;
     const untilMs = performance.now() + Math.min(call.timeoutMs ?? WAIT_MS, WAIT_MS);
     for (;;) {
-      // The listener is added before the attempt, since the change may end while the attempt is refused.
-      const waiting = new AbortController();
-      const applied = once(node, 'conf-change', { signal: waiting.signal }).catch(() => undefined);
+      // The wait begins before the attempt, since the change may end while the attempt is refused.
+      const applied = this.#whenChanged();
       try {
         this.#throwIfJoint();
         return await command();
@@ -198,10 +197,19 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
           throw this.#deps.member.convertError(error);
         if (code === 'not-ready') await this.#ready(leftMs);
         else await withTimeout(applied, leftMs);
-      } finally {
-        waiting.abort();
       }
     }
+  }
+
+  /** Resolves when the next change of members is applied. */
+  #whenChanged(): Promise<void> {
+    this.#nextChange ??= new Promise((resolve) => {
+      this.#deps.member.node.once('conf-change', () => {
+        this.#nextChange = null;
+        resolve();
+      });
+    });
+    return this.#nextChange;
   }
 
   /** During a joint step the voters are not final, and no check could decide. */
