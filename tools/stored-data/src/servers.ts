@@ -1,7 +1,7 @@
 /** How the servers of the archives `server` and `cluster-folder` run, under their release and under this code. */
 import { readFileSync } from 'node:fs';
 import { Client, type Credentials } from '@understudy/client';
-import { PATIENCE_MS, type ServerProcess, waitUntil } from '@understudy/testbed';
+import { type ServerProcess, waitUntil } from '@understudy/testbed';
 import { nameOf, STANDBY } from './addresses.js';
 import type { Contents, Deletions, readPolicy, Tables } from './contents.js';
 import { BACKUP_URL, type Site } from './site.js';
@@ -87,7 +87,7 @@ export async function startStandby(site: Site, server: string, client: Client): 
 /** A client that asks only this machine. */
 export function clientOf(site: Site, machine: number, auth?: Credentials): Client {
   const endpoints = [site.addresses.clientUrl(machine)];
-  return site.use(new Client({ endpoints, ...(auth && { auth }) }, { followLeader: false, timeoutMs: PATIENCE_MS }));
+  return site.use(new Client({ endpoints, ...(auth && { auth }) }, { followLeader: false }));
 }
 
 /** The flags with which `ctl` reaches n1 as root. */

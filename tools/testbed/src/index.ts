@@ -36,4 +36,4 @@ export {
   type TestClusterOptions,
   type TestMember,
 } from './test-cluster.js';
-export { PATIENCE_MS, TimeoutError, waitUntil } from './wait-until.js';
+export { waitUntil } from './wait-until.js';

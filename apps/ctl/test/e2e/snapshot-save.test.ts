@@ -20,7 +20,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { capture } from '../capture.js';
 
 const ROOT = '--user=root:secret';
-const PATIENT = ['--command-timeout=30s', '--dial-timeout=30s'];
+const PATIENT = '--command-timeout=30s';
 
 let cluster: TestCluster;
 let file: string;
@@ -28,7 +28,7 @@ let file: string;
 const at = ({ clientUrl }: TestMember, ...words: string[]) => capture([`--endpoints=${clientUrl}`, ...words]);
 
 async function succeeds(member: TestMember, ...words: string[]): Promise<string> {
-  const { code, stdout, stderr } = await at(member, ...PATIENT, ...words);
+  const { code, stdout, stderr } = await at(member, PATIENT, ...words);
   expect(code, stderr).toBe(0);
   return stdout;
 }
@@ -120,7 +120,7 @@ it('without a quorum, only the password of root rescues the data, from a voter o
   await expect.poll(() => savedKeys(learner, ROOT, '--consistency=s').catch(String), { timeout: 30_000 }).toBe(1);
   await voter.process.end('SIGKILL');
 
-  const rescue = (...flags: string[]) => at(learner, ...PATIENT, 'snapshot', 'save', file, '--consistency=s', ...flags);
+  const rescue = (...flags: string[]) => at(learner, PATIENT, 'snapshot', 'save', file, '--consistency=s', ...flags);
   const refusals = await Promise.all([rescue(), rescue('--user=guest:guest'), rescue('--user=root:guess')]);
   expect(refusals.map(({ stderr }) => stderr)).toEqual(
     ['user name is empty', 'permission denied', 'authentication failed'].map((text) => expect.stringContaining(text)),

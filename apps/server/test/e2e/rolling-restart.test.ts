@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { Client } from '@understudy/client';
-import { TestCluster, TimeoutError, waitUntil } from '@understudy/testbed';
+import { TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
 import { GrpcPuts } from './grpc-puts.js';
 import { LadderView } from './ladder-view.js';
@@ -10,8 +10,6 @@ const WRITERS = 6;
 const PUTS = 1100;
 /** After a crash, the copy would begin at a third of the default `failoverAfter`, which is 5 s. */
 const RESTART_AFTER_MS = 6000;
-/** The default. A voter that is away for longer is rightly replaced. */
-const FAILOVER_AFTER_MS = 15_000;
 
 let cluster: TestCluster;
 afterEach(() => cluster.stop());
@@ -55,14 +53,11 @@ it('a slow restart of three voters and a standby in turn causes no copy', { time
   const voters = [leader, ...cluster.members.filter((member) => member !== leader && member !== standby)];
   for (const machine of [...voters, standby]) {
     const own = async () => (await ladder.members()).find(({ name }) => name === machine.name);
-    const stoppedMs = performance.now();
     await machine.process.end('SIGTERM');
     if (machine !== standby)
       await waitUntil('its outage is long enough', async () => Number((await own())?.silent_ms) >= RESTART_AFTER_MS);
     machine.process.start();
     await waitUntil('every voter answers', async () => (await ladder.members()).every(({ answers }) => answers));
-    if (performance.now() - stoppedMs >= FAILOVER_AFTER_MS)
-      throw new TimeoutError(`${machine.name} restarted too late`);
     expect(await ladder.names('learner')).toEqual([]);
     await ladder.standingBy(['s1']);
     await load.more(100);

@@ -62,8 +62,7 @@ it('a survivor is recovered, its standby follows it, and a former voter is refus
   await recoverReplica(a.options);
   await startAll([a]);
   expect(await d.add('two')).toBe(2);
-  // The start waits only briefly for its peers. A later answer ends the replica.
-  await expect(b.start().then(({ replica }) => replica.ended)).rejects.toMatchObject({
+  await expect(b.start()).rejects.toMatchObject({
     code: 'unusable-directory',
     message: expect.stringContaining('was recovered'),
   });
