@@ -313,6 +313,21 @@ describe("an operator's command", () => {
     await expect(removed).rejects.toMatchObject({ name: 'RefusedChange' });
   });
 
+  it('shares one listener with the other waiting commands, and each change wakes them all', async () => {
+    const { node, state, commands } = await lead();
+    const listenersBefore = node.listenerCount('conf-change');
+    node.own = { confState: JOINT };
+    const urls = [2, 3].map((id) => [`http://new${id}:2380`]);
+    const updated = Promise.all(urls.map((peerUrls, at) => commands.update(at + 2, peerUrls, CALL)));
+    node.emit('conf-change');
+    expect(await outcomeAfter(100, updated)).toBe('pending');
+    expect(node.listenerCount('conf-change')).toBe(listenersBefore + 1);
+    Object.assign(node, { own: {} }).emit('conf-change');
+    await pass(1);
+    expect([2, 3].map((id) => state.members.get(id)?.peerUrls)).toEqual(urls);
+    await updated;
+  });
+
   it.each([
     ['not-ready', 2],
     ['conf-change-pending', 2],
