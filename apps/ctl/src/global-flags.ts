@@ -109,7 +109,10 @@ export function addGlobalFlags(program: Command): void {
     .option('-w, --write-out <format>', `output format: ${FORMATS.join(', ')} (default: simple)`)
     .option('--hex', 'print keys and values as hex escapes')
     .option('--dial-timeout <duration>', 'how long one connection attempt may take (default: 2s)')
-    .option('--command-timeout <duration>', 'how long a command may take, except watch and keep-alive (default: 5s)')
+    .option(
+      '--command-timeout <duration>',
+      'how long a command may take, except watch, keep-alive, lock and elect (default: 5s)',
+    )
     .option(
       '--keepalive-time <duration>',
       'an idle connection is pinged after this time, and closed after twice as long (default: 2s)',
