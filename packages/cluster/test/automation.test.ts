@@ -303,6 +303,16 @@ describe("an operator's command", () => {
     expect([state.confState.learners, state.members.get(id)?.promotion]).toEqual([[id], 'manual']);
   });
 
+  it.each([
+    ['promote', 9, [1, 2, 3, 4, 9]],
+    ['demote', 4, [1, 2, 3]],
+  ] as const)('to %s a member does nothing if an earlier one has done that meanwhile', async (command, id, voters) => {
+    const { state, commands } = await lead({ voters: 4, learners: [recordOf(9)] });
+    await pass(11_000);
+    expect(await Promise.all([commands[command](id, CALL), commands[command](id, CALL)])).toEqual([true, false]);
+    expect(state.confState.voters).toEqual(voters);
+  });
+
   it('waits for the end of a joint configuration, and is checked then', async () => {
     const { node, commands } = await lead();
     await pass(11_000);

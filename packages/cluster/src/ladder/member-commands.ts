@@ -18,7 +18,6 @@ import {
   checkReplace,
   checkTransfer,
   checkUpdate,
-  type MemberRole,
   pickTransferTarget,
   type RefusalReason,
 } from '@understudy/membership';
@@ -90,8 +89,8 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     return id;
   }
 
-  remove(id: number, call: Call): Promise<void> {
-    return this.#changeVote('remove', id, call, (view) => checkRemoveMember(view, id, this.#options));
+  async remove(id: number, call: Call): Promise<void> {
+    await this.#changeVote('remove', id, call, (view) => checkRemoveMember(view, id, this.#options));
   }
 
   async update(id: number, peerUrls: readonly string[], call: Call): Promise<void> {
@@ -103,13 +102,14 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     await this.#forgetStandbyAt(peerUrls, call);
   }
 
-  promote(id: number, call: Call): Promise<void> {
+  /** False if the member is a voter already. */
+  promote(id: number, call: Call): Promise<boolean> {
     const { policy } = this.#deps;
     return this.#changeVote('promote', id, call, (view) => checkPromote(view, id, policy.policy, this.#options));
   }
 
-  /** The voter stays as a learner that only a command promotes. */
-  demote(id: number, call: Call): Promise<void> {
+  /** The voter stays as a learner that only a command promotes. False if the member is no voter. */
+  demote(id: number, call: Call): Promise<boolean> {
     // Demoting a voter removes a vote, exactly as removing the voter does.
     return this.#changeVote('demote', id, call, (view) => checkRemoveMember(view, id, this.#options));
   }
@@ -153,10 +153,6 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     this.#validate((view) => checkTransfer(view, id));
   }
 
-  roleOf(id: number): MemberRole | undefined {
-    return this.#deps.executor.view().members.find((member) => member.id === id)?.role;
-  }
-
   /**
    * A leader is removed by its successor: if it were the only one to know that its removal is committed, the others
    * could not elect a leader without it. Throws `not leader` after the transfer; nothing was applied then.
@@ -181,7 +177,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
    * Retries the command while another change of members is under way, or while a new leader has not applied an entry of
    * its own term.
    */
-  async #attempt(call: Call, command: () => Promise<void>): Promise<void> {
+  async #attempt<T>(call: Call, command: () => Promise<T>): Promise<T> {
     const untilMs = performance.now() + Math.min(call.timeoutMs ?? WAIT_MS, WAIT_MS);
     for (;;) {
       // The wait begins before the attempt, since the change may end while the attempt is refused.
@@ -223,17 +219,21 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
     await this.#deps.member.node.readBarrier({ timeoutMs }).catch(() => undefined);
   }
 
-  #changeVote(type: VoteCommand, id: number, call: Call, check: Check): Promise<void> {
+  /** False if nothing is left to do when the earlier commands have ended. */
+  #changeVote(type: VoteCommand, id: number, call: Call, check: Check): Promise<boolean> {
     const { member, queue } = this.#deps;
     return this.#attempt(call, () =>
       queue.run(call, async () => {
         this.#throwIfJoint();
         this.#requireMember(id);
+        const isVoter = member.state.confState.voters.includes(id);
+        if (type === (isVoter ? 'promote' : 'demote')) return false;
         this.#validate(check);
         const fresh = await this.#freshCheck(type, id, check);
         this.#validate(fresh);
         if (id === member.id) await this.#handOver();
         await this.#withSize(type, id, fresh, () => this.#change({ type, id }, call));
+        return true;
       }),
     );
   }

@@ -48,10 +48,9 @@ export async function answerAsLeader(leader: Leader, request: LeaderRequest, lim
       return whyNoVoterMayStop(leader, await leader.freshView(), request.question);
     case 'add-learner':
       return commands.add({ role: 'learner', peerUrls: [request.url] }, limit);
-    case 'promote': {
-      const id = idAt(member, request.url);
-      return commands.roleOf(id) === 'voter' ? undefined : commands.promote(id, limit);
-    }
+    case 'promote':
+      await commands.promote(idAt(member, request.url), limit);
+      return undefined;
     case 'remove':
       return commands.remove(idAt(member, request.url), limit);
     case 'set-spares':

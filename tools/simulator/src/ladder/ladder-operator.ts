@@ -51,12 +51,14 @@ export class LadderOperator {
   }
 
   promote(id: number): Promise<void> {
-    return this.send(({ commands }) => commands.promote(id, CALL));
+    return this.send(async ({ commands }) => {
+      await commands.promote(id, CALL);
+    });
   }
 
   demote(id: number): Promise<void> {
     return this.send(async ({ commands, executor }) => {
-      await commands.demote(id, CALL);
+      if (!(await commands.demote(id, CALL))) return;
       const isLeaving = executor.view().members.some((one) => one.replaces === id || (one.id === id && one.draining));
       if (!isLeaving) this.intent.kept.add(id);
     });

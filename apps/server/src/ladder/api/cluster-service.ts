@@ -61,7 +61,7 @@ export function addClusterService(
   );
   table.add(
     methods.memberPromote,
-    leader.add(methods.memberPromote, ({ id }, call) => service.after(() => commands.promote(id, call))),
+    leader.add(methods.memberPromote, ({ id }, call) => service.promote(id, call)),
   );
 }
 
@@ -101,6 +101,12 @@ class ClusterAnswers {
     const id = await inEtcdWords(() => this.#commands.add({ role, peerUrls, ...provisionalName(request.name) }, call));
     const { header, members } = this.answer();
     return { header, member: members.find((candidate) => candidate.id === id), members };
+  }
+
+  promote(id: number, call: Call): Promise<MembersAnswer> {
+    return this.after(async () => {
+      if (!(await this.#commands.promote(id, call))) throw RpcError.from(etcdErrors.memberNotLearner);
+    });
   }
 
   async after(command: () => Promise<void>): Promise<MembersAnswer> {

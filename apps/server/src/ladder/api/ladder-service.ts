@@ -166,15 +166,12 @@ class LadderAnswers {
   }
 
   async promote(id: number, call: Call) {
-    const changed = this.#ladder.commands.roleOf(id) !== 'voter';
-    if (changed) await this.#ladder.commands.promote(id, call);
+    const changed = await this.#ladder.commands.promote(id, call);
     return { header: this.#member.header(), members: this.members(), changed };
   }
 
   async demote(id: number, call: Call) {
-    const role = this.#ladder.commands.roleOf(id);
-    const changed = role === 'voter' || role === undefined;
-    if (changed) await this.#ladder.commands.demote(id, call);
+    const changed = await this.#ladder.commands.demote(id, call);
     return { header: this.#member.header(), members: this.members(), changed };
   }
 
